@@ -2,7 +2,12 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
+// The broker and the CLI see the internals of both projects that compile this file.
+#if OBJECT_STORAGE
+namespace Walrus.ObjectStorage.Files;
+#else
 namespace Walrus;
+#endif
 
 /// <summary>
 /// Flushes files and directories to disk. A failure throws an <see cref="IOException"/> whose <see cref="Exception.HResult"/> has the OS

@@ -2,7 +2,12 @@ using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
 
+// The broker and the CLI see the internals of both projects that compile this file.
+#if OBJECT_STORAGE
+namespace Walrus.ObjectStorage.Files;
+#else
 namespace Walrus;
+#endif
 
 /// <summary>Creates files and directories that other accounts cannot read. An existing one keeps its permissions.</summary>
 internal static class OwnerOnly

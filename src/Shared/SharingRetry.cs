@@ -1,6 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 
+// The broker and the CLI see the internals of both projects that compile this file.
+#if OBJECT_STORAGE
+namespace Walrus.ObjectStorage.Files;
+#else
 namespace Walrus;
+#endif
 
 /// <summary>
 /// Retries a file operation for about three seconds while another program has the file open. On Windows, virus scanners and indexers open

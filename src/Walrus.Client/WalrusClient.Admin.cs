@@ -18,7 +18,7 @@ public sealed partial class WalrusClient
 
     /// <summary>Returns the offset that a log position has in each of <paramref name="partitions"/>. Null selects all partitions.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<PartitionOffsetDocument>> ListOffsetsAsync(
+    internal async Task<IReadOnlyList<PartitionOffsetDocument>> ListOffsetsAsync(
         string topic, LogPosition position, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(new TopicOffsetsRequest(topic, position, partitions), cancellationToken).ConfigureAwait(false),
@@ -26,13 +26,13 @@ public sealed partial class WalrusClient
 
     /// <summary>Permanently deletes the records before a position, and returns the new log start offsets.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<OffsetsDocument> DeleteRecordsAsync(
+    internal async Task<OffsetsDocument> DeleteRecordsAsync(
         RecordDeletionRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.OffsetsDocument);
 
     /// <summary>Lists the Kafka groups and native groups of the cluster, or those that read <paramref name="topic"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<GroupSummaryDocument>> ListGroupsAsync(
+    internal async Task<IReadOnlyList<GroupSummaryDocument>> ListGroupsAsync(
         string? topic = null, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(new GroupListRequest(topic), cancellationToken).ConfigureAwait(false),
@@ -57,12 +57,12 @@ public sealed partial class WalrusClient
 
     /// <summary>Deletes a Kafka group without members. <see cref="ForgetGroupAsync"/> deletes a native group.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task DeleteKafkaGroupAsync(string group, CancellationToken cancellationToken = default) =>
+    internal Task DeleteKafkaGroupAsync(string group, CancellationToken cancellationToken = default) =>
         AdminAsync(new DeleteGroupRequest(group), cancellationToken);
 
     /// <summary>Deletes a Kafka group's offsets in <paramref name="partitions"/>. Null selects all partitions of the topic.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task DeleteOffsetsAsync(
+    internal Task DeleteOffsetsAsync(
         string group, string topic, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
         AdminAsync(new DeleteOffsetsRequest(group, topic, partitions), cancellationToken);
 
@@ -71,7 +71,7 @@ public sealed partial class WalrusClient
     /// finished when the <see cref="CompactionDocument.CleanEnd"/> values that <see cref="DescribeAsync"/> returns reach these offsets.
     /// </summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<PartitionOffsetDocument>> CompactTopicAsync(
+    internal async Task<IReadOnlyList<PartitionOffsetDocument>> CompactTopicAsync(
         string topic, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(new CompactTopicRequest(topic), cancellationToken).ConfigureAwait(false),
@@ -79,7 +79,7 @@ public sealed partial class WalrusClient
 
     /// <summary>Describes the Kafka transactions that are unfinished, or those that <paramref name="request"/> selects.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<TransactionDocument>> ListTransactionsAsync(
+    internal async Task<IReadOnlyList<TransactionDocument>> ListTransactionsAsync(
         TransactionListRequest? request = null, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(request ?? new TransactionListRequest(), cancellationToken).ConfigureAwait(false),
@@ -87,7 +87,7 @@ public sealed partial class WalrusClient
 
     /// <summary>Aborts the open transaction of a Kafka producer, and fences that producer.</summary>
     /// <exception cref="WalrusException">The request failed, or the ID has no open transaction.</exception>
-    public Task AbortTransactionAsync(string transactionalId, CancellationToken cancellationToken = default) =>
+    internal Task AbortTransactionAsync(string transactionalId, CancellationToken cancellationToken = default) =>
         AdminAsync(new AbortTransactionRequest(transactionalId), cancellationToken);
 
     /// <summary>
@@ -95,52 +95,52 @@ public sealed partial class WalrusClient
     /// start or remove those nodes, and call this method again.
     /// </summary>
     /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3.</exception>
-    public async Task<SecretRotationDocument> RotateSecretAsync(CancellationToken cancellationToken = default) => ParseDocument(
+    internal async Task<SecretRotationDocument> RotateSecretAsync(CancellationToken cancellationToken = default) => ParseDocument(
         await AdminAsync(new RotateSecretRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SecretRotationDocument);
 
     /// <summary>Returns this client's user and groups, as the broker sees them.</summary>
-    public async Task<IdentityDocument> GetIdentityAsync(CancellationToken cancellationToken = default) => ParseDocument(
+    internal async Task<IdentityDocument> GetIdentityAsync(CancellationToken cancellationToken = default) => ParseDocument(
         await AdminAsync(new IdentityRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.IdentityDocument);
 
     /// <summary>Lists the schema registry's subjects with their versions, or only <paramref name="subject"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<SubjectListDocument> ListSubjectsAsync(string? subject = null, CancellationToken cancellationToken = default) =>
+    internal async Task<SubjectListDocument> ListSubjectsAsync(string? subject = null, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(new SubjectListRequest(subject), cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.SubjectListDocument);
 
     /// <summary>Returns a schema, or null if the schema registry does not have it.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<SchemaDocument?> GetSchemaAsync(SchemaRequest request, CancellationToken cancellationToken = default) =>
+    internal async Task<SchemaDocument?> GetSchemaAsync(SchemaRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.FoundSchemaDocument).Schema;
 
     /// <summary>Registers a schema, or finds the subject's equal version.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<RegisteredSchemaDocument> RegisterSchemaAsync(
+    internal async Task<RegisteredSchemaDocument> RegisterSchemaAsync(
         RegisterSchemaRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.RegisteredSchemaDocument);
 
     /// <summary>Checks a schema's compatibility with a subject.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<SchemaCheckDocument> CheckSchemaAsync(
+    internal async Task<SchemaCheckDocument> CheckSchemaAsync(
         CheckSchemaRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SchemaCheckDocument);
 
     /// <summary>Compares two versions of a subject.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<SchemaDiffDocument> CompareSchemasAsync(
+    internal async Task<SchemaDiffDocument> CompareSchemasAsync(
         CompareSchemasRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SchemaDiffDocument);
 
     /// <summary>Deletes a subject or one of its versions.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<DeletedVersionsDocument> DeleteSubjectAsync(
+    internal async Task<DeletedVersionsDocument> DeleteSubjectAsync(
         DeleteSubjectRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.DeletedVersionsDocument);
 
     /// <summary>Sets the compatibility level of a subject, or the registry's default.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task SetCompatibilityAsync(SetCompatibilityRequest request, CancellationToken cancellationToken = default) =>
+    internal Task SetCompatibilityAsync(SetCompatibilityRequest request, CancellationToken cancellationToken = default) =>
         AdminAsync(request, cancellationToken);
 
     /// <summary>Sends an <see cref="ImportSchemaRequest"/> or an <see cref="ImportSchemaSettingsRequest"/>.</summary>

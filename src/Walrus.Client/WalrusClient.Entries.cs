@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -22,8 +21,7 @@ public sealed partial class WalrusClient
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
     /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<ProducedEntry?> PutAsync(
+    internal Task<ProducedEntry?> PutAsync(
         string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Walrus.Client.Telemetry;
 using Walrus.Protocol;
 
@@ -20,8 +19,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <exception cref="WalrusException">
     /// The request failed. Transient failures are retried for <see cref="GroupOptions.RetryFor"/>.
     /// </exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IAsyncEnumerable<Delivery> ReceiveAsync(
+    internal IAsyncEnumerable<Delivery> ReceiveAsync(
         string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Receive, topic, group, options ?? new GroupOptions(), cancellationToken);
 
@@ -34,8 +32,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// following, and to 2 seconds otherwise.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IAsyncEnumerable<Delivery> TakeAsync(
+    internal IAsyncEnumerable<Delivery> TakeAsync(
         string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Take, topic, group, options ?? new GroupOptions(), cancellationToken);
 
@@ -51,8 +48,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="cancellationToken">Stops the wait; delivered entries are redelivered after their visibility timeout.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<IReadOnlyList<Delivery>> ReceiveBatchAsync(
+    internal Task<IReadOnlyList<Delivery>> ReceiveBatchAsync(
         string topic,
         string group,
         int entriesMax,
@@ -72,8 +68,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<IReadOnlyList<Delivery>> TakeBatchAsync(
+    internal Task<IReadOnlyList<Delivery>> TakeBatchAsync(
         string topic, string group, int entriesMax = 1, TimeSpan wait = default, CancellationToken cancellationToken = default) =>
         ReadBatchAsync(RequestKind.Take, topic, RequestOf(group, entriesMax, null, wait), cancellationToken);
 
@@ -88,23 +83,20 @@ public sealed partial class WalrusClient : IGroupRequests
     /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SettledReceipts> AckAsync(
+    internal Task<SettledReceipts> AckAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Ack, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Releases entries for redelivery after the group's backoff, which is zero by default.</summary>
     /// <inheritdoc cref="AckAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SettledReceipts> ReleaseAsync(
+    internal Task<SettledReceipts> ReleaseAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(
             RequestKind.Release, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Resets the entries' visibility timeout to <paramref name="visibility"/> from now.</summary>
     /// <inheritdoc cref="AckAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SettledReceipts> ExtendAsync(
+    internal Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default)
     {
         new GroupOptions { Visibility = visibility }.Check();
@@ -120,7 +112,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="partition">The partition, or null for all. An offset requires it if the topic has several.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task SeekGroupAsync(
+    internal Task SeekGroupAsync(
         string topic, string group, SeekPlace place, long offset = 0, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
@@ -131,23 +123,35 @@ public sealed partial class WalrusClient : IGroupRequests
 
     /// <summary>Returns a group's offsets and lag.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<GroupDocument> GroupAsync(string topic, string group, CancellationToken cancellationToken = default) =>
+    internal async Task<GroupDocument> GroupAsync(string topic, string group, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AskGroupAsync(RequestKind.Group, topic, group, cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.GroupDocument);
 
     /// <summary>The names of a topic's groups, sorted.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<string>> GroupsAsync(string topic, CancellationToken cancellationToken = default) =>
+    internal async Task<IReadOnlyList<string>> GroupsAsync(string topic, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AskGroupAsync(RequestKind.Groups, topic, null, cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.GroupsDocument).Groups;
 
     /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(
+    internal Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(
         _pipeline.Rent().AsGroup(RequestKind.Forget, NameOf(topic), new GroupRequest { Group = GroupOf(group) }), cancellationToken)
             .AsTask().AsTask();
+
+    Task<SettledReceipts> IGroupRequests.AckAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken) =>
+        AckAsync(topic, group, receipts, cancellationToken);
+
+    Task<SettledReceipts> IGroupRequests.ReleaseAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken) =>
+        ReleaseAsync(topic, group, receipts, cancellationToken);
+
+    Task<SettledReceipts> IGroupRequests.ExtendAsync(
+        string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken) =>
+        ExtendAsync(topic, group, receipts, visibility, cancellationToken);
 
     IGroupRequests IGroupRequests.CreateDedicated() => new WalrusClient(_settings);
 

@@ -8,22 +8,22 @@ public sealed partial class WalrusClient
 {
     /// <summary>Returns the connected node's view of the cluster.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<ClusterDocument> ClusterAsync(CancellationToken cancellationToken = default) =>
+    internal Task<ClusterDocument> ClusterAsync(CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Cluster, default, ProtocolJson.Default.ClusterDocument, cancellationToken);
 
     /// <summary>Returns the connected node's view of the cluster as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) =>
+    internal Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Cluster, default, cancellationToken);
 
     /// <summary>Returns a topic's settings and the nodes that hold its segments.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<DescriptionDocument> DescribeAsync(string topic, CancellationToken cancellationToken = default) =>
+    internal Task<DescriptionDocument> DescribeAsync(string topic, CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Describe, NameOf(topic), ProtocolJson.Default.DescriptionDocument, cancellationToken);
 
     /// <summary>Returns a topic's settings and the nodes that hold its segments, as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> DescribeJsonAsync(string topic, CancellationToken cancellationToken = default) =>
+    internal Task<string> DescribeJsonAsync(string topic, CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Describe, NameOf(topic), cancellationToken);
 
     /// <summary>Permanently deletes a topic and its entries.</summary>
@@ -40,7 +40,7 @@ public sealed partial class WalrusClient
     /// <param name="partition">The zero-based partition.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task TrimAsync(string topic, int firstSegment, int partition = 0, CancellationToken cancellationToken = default)
+    internal Task TrimAsync(string topic, int firstSegment, int partition = 0, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(firstSegment, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
@@ -56,24 +56,24 @@ public sealed partial class WalrusClient
 
     /// <summary>Returns the default topic settings.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<SettingsDocument> DefaultsAsync(CancellationToken cancellationToken = default) =>
+    internal Task<SettingsDocument> DefaultsAsync(CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Defaults, default, ProtocolJson.Default.SettingsDocument, cancellationToken);
 
     /// <summary>Returns the default topic settings as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> DefaultsJsonAsync(CancellationToken cancellationToken = default) =>
+    internal Task<string> DefaultsJsonAsync(CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Defaults, default, cancellationToken);
 
     /// <summary>Changes the default topic settings. Omitted settings stay unchanged, and null restores the built-in default.</summary>
     /// <exception cref="ArgumentException">The patch changes no setting, or a value is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task SetDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default) =>
+    internal Task SetDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change)), cancellationToken).AsTask().AsTask();
 
     /// <summary>Lists the topics whose retention <see cref="SetDefaultsAsync"/> would shorten. Changes nothing.</summary>
     /// <exception cref="ServerErrorException">The broker is too old to know this request.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<IReadOnlyList<string>> PreviewDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default)
+    internal async Task<IReadOnlyList<string>> PreviewDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default)
     {
         SingleRequest request = _pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change) with { IsDryRun = true });
         ReadOnlyMemory<byte>? names = await Submit(request, cancellationToken).AsEntryTask().ConfigureAwait(false);
@@ -92,7 +92,7 @@ public sealed partial class WalrusClient
     /// <param name="force">True to remove the node immediately. Use it for a node that will not come back.</param>
     /// <param name="cancellationToken">Stops the wait; the node continues draining.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<RemovalProgress> RemoveNodeAsync(long node, bool force = false, CancellationToken cancellationToken = default)
+    internal async Task<RemovalProgress> RemoveNodeAsync(long node, bool force = false, CancellationToken cancellationToken = default)
     {
         SingleRequest request = _pipeline.Rent().AsNode(RequestKind.Remove, IdOf(node), force);
         ReadOnlyMemory<byte>? answer = await Submit(request, cancellationToken).AsEntryTask().ConfigureAwait(false);
@@ -103,12 +103,12 @@ public sealed partial class WalrusClient
 
     /// <summary>Moves leadership and replicas off a node, and assigns it no new ones.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task DrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
+    internal Task DrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsNode(RequestKind.Drain, IdOf(node)), cancellationToken).AsTask().AsTask();
 
     /// <summary>Cancels <see cref="DrainNodeAsync"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task UndrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
+    internal Task UndrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsNode(RequestKind.Undrain, IdOf(node)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
@@ -117,7 +117,7 @@ public sealed partial class WalrusClient
     /// <param name="level">The format level, from 0 to 65535. Every node must run a version that supports it.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed. The message names the node that lacks support.</exception>
-    public Task RaiseLevelAsync(int level, CancellationToken cancellationToken = default)
+    internal Task RaiseLevelAsync(int level, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(level);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(level, ushort.MaxValue);

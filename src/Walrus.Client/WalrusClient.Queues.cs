@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -22,14 +21,13 @@ public sealed partial class WalrusClient
 
     /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
     /// <inheritdoc cref="AckAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SettledReceipts> RejectAsync(
+    internal Task<SettledReceipts> RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Reject, topic, new() { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Returns the queue configs that are set for a group.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<IReadOnlyDictionary<string, string>> GetGroupConfigsAsync(string group, CancellationToken cancellationToken = default) =>
+    internal Task<IReadOnlyDictionary<string, string>> GetGroupConfigsAsync(string group, CancellationToken cancellationToken = default) =>
         ConfigsAsync(new GroupConfigsRequest(group), cancellationToken);
 
     /// <summary>Changes a group's queue configs, and returns those that are then set. A null value restores the default.</summary>
@@ -45,19 +43,20 @@ public sealed partial class WalrusClient
 
     /// <summary>Returns the number of a queue's open dead letters, and the records that await a retry.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<QueueStatusDocument> DescribeQueueAsync(string topic, string group, CancellationToken cancellationToken = default) =>
+    internal async Task<QueueStatusDocument> DescribeQueueAsync(
+        string topic, string group, CancellationToken cancellationToken = default) =>
         ParseDocument(
             await AdminAsync(new QueueStatusRequest(topic, group), cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.QueueStatusDocument);
 
     /// <summary>Ends the backoff of a failed record, or makes it a dead letter now.</summary>
     /// <exception cref="WalrusException">The request failed, or the record does not await a retry.</exception>
-    public Task UnblockRecordAsync(UnblockRecordRequest request, CancellationToken cancellationToken = default) =>
+    internal Task UnblockRecordAsync(UnblockRecordRequest request, CancellationToken cancellationToken = default) =>
         AdminAsync(request, cancellationToken);
 
     /// <summary>Stops or resumes the deliveries of a group's queues, in all topics. Running handlers finish.</summary>
     /// <exception cref="WalrusException">The request failed, or the cluster is below format level 5.</exception>
-    public Task SetGroupPausedAsync(string group, bool isPaused, CancellationToken cancellationToken = default) =>
+    internal Task SetGroupPausedAsync(string group, bool isPaused, CancellationToken cancellationToken = default) =>
         ConfigureGroupAsync(
             group,
             new Dictionary<string, string?>(StringComparer.Ordinal) { ["walrus.share.paused"] = isPaused ? "true" : null },

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -104,8 +103,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <param name="payloads">The entries' values.</param>
     /// <param name="cancellationToken">Stops the sending and the wait.</param>
     /// <exception cref="ArgumentException">An entry is too long for a request; none was sent.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<PutBatchResult> PutBatchAsync(
+    internal Task<PutBatchResult> PutBatchAsync(
         string topic, IReadOnlyList<ReadOnlyMemory<byte>> payloads, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(payloads);
@@ -157,7 +155,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
 
     /// <summary>The topic's segments, as the JSON text that the broker sent.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> StateJsonAsync(string topic, CancellationToken cancellationToken = default) =>
+    internal Task<string> StateJsonAsync(string topic, CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.State, NameOf(topic), cancellationToken);
 
     /// <summary>Returns the connected node's Raft state.</summary>
@@ -168,7 +166,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
 
     /// <summary>Returns the connected node's Raft state as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
-    public Task<string> MetricsJsonAsync(CancellationToken cancellationToken = default) =>
+    internal Task<string> MetricsJsonAsync(CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Metrics, default, cancellationToken);
 
     /// <summary>
@@ -192,8 +190,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// Ends the enumeration after the entry in flight has arrived. The wait for it is limited to 2 seconds.
     /// </param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
+    internal IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
         string topic, ConsumeOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new ConsumeOptions();
@@ -206,8 +203,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// entries, and <see cref="ServerErrorException"/> if the topic is deleted or recreated. Enumerate the result only once.
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IAsyncEnumerable<LogEntry> ReadAsync(
+    internal IAsyncEnumerable<LogEntry> ReadAsync(
         string topic, ReadFrom from, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
         new EntryReader(this, NameOf(topic), options ?? new ReadOptions(), _time).ReadAsync(from, cancellationToken);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
+using Walrus.ObjectStorage.Files;
 
 namespace Walrus.ObjectStorage;
 

@@ -7,7 +7,7 @@ namespace Walrus;
 /// A continuation that blocks cannot stall the queue. If more continuations are waiting, another work item is scheduled before the current
 /// continuation runs.
 /// </remarks>
-public sealed class AwakeningQueue : IThreadPoolWorkItem
+internal sealed class AwakeningQueue : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<IAwakened> _done = new();
     private int _isThreadCalled;
@@ -49,7 +49,7 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
 }
 
 /// <summary>A continuation that waits in an <see cref="AwakeningQueue"/>.</summary>
-public interface IAwakened
+internal interface IAwakened
 {
     /// <summary>Runs the continuation on the current thread.</summary>
     void Resume();

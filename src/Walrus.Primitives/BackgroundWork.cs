@@ -1,7 +1,7 @@
 namespace Walrus;
 
 /// <summary>Starts background work on the caller's scheduler.</summary>
-public static class BackgroundWork
+internal static class BackgroundWork
 {
     /// <summary>
     /// Like <see cref="Task.Run(Func{Task})"/>, but uses the current task scheduler. That is the thread pool in production, and a

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Walrus;
 
 /// <summary>The names and hash functions of <see cref="Partitioner"/>.</summary>
-public static class Partitioners
+internal static class Partitioners
 {
     private static readonly string[] Names = ["crc32c", "murmur2", "crc32"];
     private static readonly uint[] Crc32Table = CreateCrc32Table();

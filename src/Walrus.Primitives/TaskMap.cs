@@ -11,7 +11,7 @@ namespace Walrus;
 /// <typeparam name="TTo">The mapped result type.</typeparam>
 /// <param name="map">The mapping. Runs on the thread that completes the task.</param>
 /// <param name="keptMax">The pool capacity.</param>
-public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int keptMax)
+internal sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int keptMax)
 {
     private readonly FreeList<Waiter> _free = new(keptMax);
 

@@ -58,7 +58,7 @@ public sealed class ProducerCommandTests
     [Theory]
     [InlineData(ProducerLimits.ProducerBatchEntriesMax, RequestKind.Produce)]
     [InlineData(ProducerLimits.ProducerBatchEntriesMax + 1, RequestKind.Invalid)]
-    public void Parse_OfSoManyEntries_TakesThemUpToTheBound(int entries, RequestKind kind) =>
+    internal void Parse_OfSoManyEntries_TakesThemUpToTheBound(int entries, RequestKind kind) =>
         RequestParser.Parse(Encoding.ASCII.GetBytes($"PRODUCE logs 0 1 0 0 {string.Join(',', Enumerable.Repeat("0", entries))} "))
             .Kind.ShouldBe(kind);
 

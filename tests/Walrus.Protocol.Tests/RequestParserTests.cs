@@ -145,7 +145,7 @@ public sealed class RequestParserTests
     [InlineData("DESCRIBE logs", RequestKind.Describe)]
     [InlineData("TRIM logs 3 ", RequestKind.Trim)]
     [InlineData("DELETE logs ", RequestKind.Delete)]
-    public void Parse_TopicOnly_HasTopic(string command, RequestKind kind)
+    internal void Parse_TopicOnly_HasTopic(string command, RequestKind kind)
     {
         Request request = Parse(command);
         request.Kind.ShouldBe(kind);
@@ -160,14 +160,14 @@ public sealed class RequestParserTests
     [InlineData("CLUSTER ", RequestKind.Cluster)]
     [InlineData("DEFAULTS", RequestKind.Defaults)]
     [InlineData("DEFAULTS  ", RequestKind.Defaults)]
-    public void Parse_WordOnly_IsEnough(string command, RequestKind kind) => Parse(command).Kind.ShouldBe(kind);
+    internal void Parse_WordOnly_IsEnough(string command, RequestKind kind) => Parse(command).Kind.ShouldBe(kind);
 
     [Theory]
     [InlineData("REMOVE 3", RequestKind.Remove, 3, false)]
     [InlineData("REMOVE 1152921504606846976 force ", RequestKind.Remove, Offset.NumberMax, true)]
     [InlineData("DRAIN 007", RequestKind.Drain, 7, false)]
     [InlineData("UNDRAIN 1 ", RequestKind.Undrain, 1, false)]
-    public void Parse_NodeCommand_HasTheNode(string command, RequestKind kind, long node, bool isForced)
+    internal void Parse_NodeCommand_HasTheNode(string command, RequestKind kind, long node, bool isForced)
     {
         Request request = Parse(command);
         (request.Kind, request.Node.Value, request.IsForced, request.Error).ShouldBe((kind, node, isForced, null));

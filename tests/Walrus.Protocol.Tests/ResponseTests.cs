@@ -59,7 +59,7 @@ public sealed class ResponseTests
     [InlineData(RequestKind.Remove, "OK draining 7", ResponseKind.Ok, "draining 7")]
     [InlineData(RequestKind.Drain, "OK", ResponseKind.Ok, "")]
     [InlineData(RequestKind.Undrain, "ERR unknown node 9", ResponseKind.Error, "unknown node 9")]
-    public void Parse_Answer_DependsOnTheQuestion(RequestKind asked, string body, ResponseKind kind, string payload)
+    internal void Parse_Answer_DependsOnTheQuestion(RequestKind asked, string body, ResponseKind kind, string payload)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(body);
         foreach (int cut in new[] { 0, 1, 2, 3, 5 })

@@ -4,7 +4,7 @@ namespace Walrus.Client;
 /// The producer rejected the entry because its buffer is full (32 MiB). Await earlier
 /// <c>PutAsync</c> calls before sending more.
 /// </summary>
-public sealed class ProducerFullException : WalrusException
+internal sealed class ProducerFullException : WalrusException
 {
     /// <summary>Creates the exception from the number of buffered bytes.</summary>
     public ProducerFullException(long bytesWaiting)

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
 
 /// <summary>An entry delivered to a member of a consumer group.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Delivery
+internal sealed class Delivery
 {
     private readonly IGroupRequests _client;
     private readonly string _topic;

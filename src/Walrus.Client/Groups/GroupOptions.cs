@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusClient.ReceiveAsync"/> and <see cref="WalrusClient.TakeAsync"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GroupOptions
+internal sealed record GroupOptions
 {
     /// <summary>
     /// The visibility timeout, after which an unacknowledged entry is redelivered. It must cover the processing of a whole batch. Default:

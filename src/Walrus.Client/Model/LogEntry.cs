@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>An entry with its position in the log.</summary>
@@ -7,8 +5,7 @@ namespace Walrus.Client;
 /// <param name="Index">The entry's index in its segment, from 0.</param>
 /// <param name="Partition">The partition, from 0.</param>
 /// <param name="Payload">The value. The caller owns the memory.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogEntry(int Segment, long Index, int Partition, ReadOnlyMemory<byte> Payload)
+internal readonly record struct LogEntry(int Segment, long Index, int Partition, ReadOnlyMemory<byte> Payload)
 {
     private readonly EntryData? _data;
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>The result of a batch of PUTs.</summary>
@@ -9,8 +7,7 @@ namespace Walrus.Client;
 /// Null on success. After <see cref="OutcomeUnknownException"/> or <see cref="RequestTimeoutException"/>, unacknowledged entries may have
 /// been stored.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PutBatchResult(int Acknowledged, int AcknowledgedAfterError, WalrusException? FirstError)
+internal readonly record struct PutBatchResult(int Acknowledged, int AcknowledgedAfterError, WalrusException? FirstError)
 {
     /// <summary>Throws <see cref="FirstError"/> if there is one.</summary>
     /// <exception cref="WalrusException">The first error.</exception>

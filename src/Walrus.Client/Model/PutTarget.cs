@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>Selects an entry's partition. The default is round-robin.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PutTarget
+internal readonly record struct PutTarget
 {
     private readonly int _partitionPlusOne;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>Polling options for <see cref="WalrusClient.ConsumeAsync"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeOptions
+internal sealed record ConsumeOptions
 {
     /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>
     public bool Follow { get; init; }

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>Where <see cref="WalrusClient.ReadAsync"/> begins.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReadFrom
+internal readonly record struct ReadFrom
 {
     private ReadFrom(ReadFromKind kind, SegmentNumber segment, long number)
     {

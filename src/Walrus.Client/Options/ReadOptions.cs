@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusClient.ReadAsync"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadOptions
+internal sealed record ReadOptions
 {
     /// <summary>Default number of entries that a reader prefetches.</summary>
     internal const int AheadEntriesDefault = 256;

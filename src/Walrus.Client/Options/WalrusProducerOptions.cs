@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusProducer"/>. The producer copies them at construction.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalrusProducerOptions
+internal sealed class WalrusProducerOptions
 {
     /// <summary>Maximum delivery timeout. Must be shorter than the retention of producer state.</summary>
     internal static readonly TimeSpan DeliveryMax = TimeSpan.FromMinutes(10);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Text.Unicode;
 using Walrus.Client.Producing;
 using Walrus.Client.Telemetry;
@@ -17,8 +16,7 @@ namespace Walrus.Client;
 /// <para>Entries are buffered, up to 32 MiB bytes, and sent in batches. An entry that
 /// the broker rejects does not fail the others of its batch.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalrusProducer : IAsyncDisposable
+internal sealed class WalrusProducer : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TopicName, TopicRoute> _topics = new();
     private readonly CancellationTokenSource _stop = new();

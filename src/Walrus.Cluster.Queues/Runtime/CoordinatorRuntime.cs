@@ -17,12 +17,6 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
     where TState : class, IPartitionState
     where TOwner : class, ICoordinator<TState>
 {
-    /// <summary>Backoff after a failure to load or trim the internal topic that stores consumer positions.</summary>
-    public static readonly TimeSpan CursorLoadPause = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Timeout of the Raft proposal that deletes old records of the internal topic that stores consumer positions.</summary>
-    public static readonly TimeSpan CursorTrimMax = TimeSpan.FromSeconds(10);
-
     private readonly Lock _gate = new();
     private readonly StateLoader<TState> _loader = new(context.Reader, context.View, newState);
     private readonly CoordinationLog _log = new(context.Log, context.View.Own.Node);
@@ -230,7 +224,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
             bool isAnswered = await context.Time.WithinAsync(
-                CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+                CursorTopic.CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
             problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
@@ -256,7 +250,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         owned.RetryAt = RetryAt();
     }
 
-    private long RetryAt() => context.Time.GetTimestamp() + (long)(CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
+    private long RetryAt() =>
+        context.Time.GetTimestamp() + (long)(CursorTopic.CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
 
     private void Run(Task task)
     {

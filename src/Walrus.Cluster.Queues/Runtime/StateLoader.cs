@@ -10,9 +10,6 @@ namespace Walrus.Cluster;
 internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView view, Func<bool, TState> newState)
     where TState : class, IPartitionState
 {
-    /// <summary>Maximum records of a snapshot of consumer positions that a coordinator appends concurrently.</summary>
-    public const int CursorSnapshotPiecesInFlight = 8;
-
     /// <summary>An upper bound for what the log stores with each record.</summary>
     private const int RecordOverheadBytes = 128;
 
@@ -76,9 +73,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
 
             // Send a large record only after the earlier appends have finished. While a new segment's log is still being created, its
             // leader buffers only a limited number of bytes.
-            bool isLarge = record.Length > OpeningQueue.ReplicationOpeningBytesMax / CursorSnapshotPiecesInFlight;
+            bool isLarge = record.Length > OpeningQueue.ReplicationOpeningBytesMax / CursorTopic.CursorSnapshotPiecesInFlight;
             bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
-            await DrainToAsync(couldHideGap || isLarge ? 0 : CursorSnapshotPiecesInFlight - 1);
+            await DrainToAsync(couldHideGap || isLarge ? 0 : CursorTopic.CursorSnapshotPiecesInFlight - 1);
             segment.Snapshot = (segment.Snapshot.Entries + 1, segment.Snapshot.Bytes + record.Length + RecordOverheadBytes);
             appends.Enqueue(segment.AppendAsync(record).AsTask());
         }

@@ -58,7 +58,7 @@ internal sealed class ClusterFlags
 
     public Option<long> ReplicationFactor { get; } = Number(
         "--replication-factor", "N", "Default replication factor, capped by the number of nodes. Used only when bootstrapping a cluster.",
-        TopicConfiguration.ReplicationFactorDefault, 1, NodeId.ReplicationFactorMax);
+        TopicConfiguration.ReplicationFactorDefault, 1, Walrus.NodeId.ReplicationFactorMax);
 
     public Option<AckPolicy> Acks { get; } = Flag(
         "--acks",
@@ -91,7 +91,7 @@ internal sealed class ClusterFlags
     };
 
     private static bool TryNodeId(string text, out long id) =>
-        FlagParsers.TryNumber(text, 1, NodeId.NodeIdMax, out id);
+        FlagParsers.TryNumber(text, 1, Walrus.NodeId.NodeIdMax, out id);
 
     private static bool TryNodeName(string text, out string? name)
     {

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Walrus;
 
 /// <summary>Exponential backoff with jitter: each delay is shortened by up to half. Not thread-safe.</summary>
 /// <param name="min">The initial delay.</param>
 /// <param name="max">The maximum delay.</param>
 /// <param name="random">Returns a number from 0 to 1.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Backoff(TimeSpan min, TimeSpan max, Func<double> random)
+internal sealed class Backoff(TimeSpan min, TimeSpan max, Func<double> random)
 {
     private TimeSpan? _next;
 

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus;
 
 /// <summary>Pools buffers that can be as large as a record batch in <see cref="ArrayPool{T}.Shared"/>.</summary>
-public static class BytePool
+internal static class BytePool
 {
     /// <summary>The size of the largest buffer that is kept.</summary>
     public const int RetainedBytesMax = 4 * 1024 * 1024;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.ExceptionServices;
 
 namespace Walrus;
@@ -7,8 +6,7 @@ namespace Walrus;
 /// Wakes all waiters when something changes. A waiter gets a task from <see cref="Next"/>, rechecks its condition, and then awaits the
 /// task. Allocates nothing while there are no waiters.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChangeSignal
+internal sealed class ChangeSignal
 {
     private TaskCompletionSource? _next;
     private WakeSignal? _first;

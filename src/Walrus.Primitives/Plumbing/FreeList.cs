@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus;
 
 /// <summary>A thread-safe pool of up to <paramref name="keptMax"/> objects. Per-processor stacks reduce contention.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FreeList<T>(int keptMax)
+internal sealed class FreeList<T>(int keptMax)
     where T : class
 {
     private const int StacksMax = 8;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus;
 
 /// <summary>Suggests corrections for mistyped commands and settings.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NearestWord
+internal static class NearestWord
 {
     /// <summary>The maximum edit distance of a suggestion.</summary>
     private const int EditsMax = 2;

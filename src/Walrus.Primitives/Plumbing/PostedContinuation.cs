@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Threading.Tasks.Sources;
 
 namespace Walrus;
 
 /// <summary>A reusable slot for one continuation, which runs through <see cref="RunQueue.Post"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PostedContinuation : IThreadPoolWorkItem
+internal sealed class PostedContinuation : IThreadPoolWorkItem
 {
     private Action<object?>? _continuation;
     private object? _state;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Walrus;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Walrus;
 /// (docs/internals/request-path.md). A posted item starts after the current one has returned, and therefore never under a lock.
 /// </summary>
 /// <remarks>An item may block. The queue's owner must therefore call <see cref="Spill"/> from another thread if a run takes long.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RunQueue
+internal sealed class RunQueue
 {
     /// <summary>An event that wakes more waiters than this is worth the thread pool's parallelism.</summary>
     internal const int Capacity = 16;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Walrus;
 
 /// <summary>Binary search over sorted spans.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Sorted
+internal static class Sorted
 {
     /// <summary>Returns true if the item sorts before the key.</summary>
     public delegate bool IsBefore<T, in TKey>(in T item, TKey key);

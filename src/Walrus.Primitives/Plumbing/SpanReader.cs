@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Walrus;
 
@@ -7,8 +6,7 @@ namespace Walrus;
 /// Reads little-endian fields without throwing. A read past the end sets <see cref="IsFailed"/> and later reads return zero, so callers can
 /// check once at the end.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct SpanReader(ReadOnlySpan<byte> from)
+internal ref struct SpanReader(ReadOnlySpan<byte> from)
 {
     private ReadOnlySpan<byte> _rest = from;
 

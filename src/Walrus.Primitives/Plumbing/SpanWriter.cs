@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Walrus;
 
@@ -7,8 +6,7 @@ namespace Walrus;
 /// Writes little-endian fields sequentially into a span, which the caller must make large enough. Writing past the end throws
 /// <see cref="ArgumentException"/> or <see cref="IndexOutOfRangeException"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct SpanWriter(Span<byte> into)
+internal ref struct SpanWriter(Span<byte> into)
 {
     private readonly Span<byte> _into = into;
 

@@ -11,7 +11,7 @@ namespace Walrus;
 /// <param name="End">The end offset (exclusive).</param>
 /// <param name="Count">The entry count.</param>
 /// <param name="Latest">The maximum timestamp.</param>
-public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, int Count, EntryTimestamp Latest)
+internal readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, int Count, EntryTimestamp Latest)
 {
     /// <summary>The size of a batch header.</summary>
     public const int HeaderBytes = 61;

@@ -7,7 +7,7 @@ namespace Walrus;
 /// a file, add its batches again and compare the resulting index and trailer. Uses 16 bytes of memory per 64 KiB of batches.
 /// </summary>
 /// <param name="segment">The file header.</param>
-public sealed class PortableSegmentBuilder(PortableSegment segment)
+internal sealed class PortableSegmentBuilder(PortableSegment segment)
 {
     /// <summary>Minimum distance in bytes between indexed batches. The first batch is always indexed.</summary>
     public const int IndexStride = 64 * 1024;

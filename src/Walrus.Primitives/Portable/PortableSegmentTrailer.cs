@@ -10,7 +10,7 @@ namespace Walrus;
 /// <param name="IndexCount">The number of index items.</param>
 /// <param name="BatchChecksum">CRC-32C of the first 21 bytes of each batch, which the batch CRCs do not cover.</param>
 /// <param name="IndexChecksum">CRC-32C of the index.</param>
-public readonly record struct PortableSegmentTrailer(
+internal readonly record struct PortableSegmentTrailer(
     Offset End, long Entries, long BatchBytes, EntryTimestamp Latest, int IndexCount, uint BatchChecksum, uint IndexChecksum)
 {
     /// <summary>The size of the trailer, which is at the end of the file.</summary>

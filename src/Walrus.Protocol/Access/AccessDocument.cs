@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// <param name="Mode"><c>open</c> admits anonymous clients. <c>required</c> makes clients log in.</param>
 /// <param name="Users">The users, sorted by name.</param>
 /// <param name="Grants">The ACL entries, sorted by resource.</param>
-public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Users, IReadOnlyList<GrantDocument> Grants);
+internal sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Users, IReadOnlyList<GrantDocument> Grants);
 
 /// <summary>A user in the response to ACCESS.</summary>
 /// <param name="Name">The name.</param>
@@ -14,7 +14,7 @@ public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Use
 /// <param name="Mechanisms">The user's SCRAM mechanisms. Empty if the user logs in only with a certificate or token.</param>
 /// <param name="SentBytesMax">The send quota in bytes per second per node; null if unlimited.</param>
 /// <param name="ReceivedBytesMax">The receive quota in bytes per second per node; null if unlimited.</param>
-public sealed record UserDocument(
+internal sealed record UserDocument(
     string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax)
 {
     /// <summary><c>certificate</c> or <c>token</c> if that kind can have the user's name, and otherwise null.</summary>
@@ -34,7 +34,7 @@ public sealed record UserDocument(
 /// <param name="IsPrefix">Whether the name is a prefix.</param>
 /// <param name="Host">The client's address, or <c>*</c>.</param>
 /// <param name="IsDenied">Whether this is a deny rule, which overrides every allow.</param>
-public sealed record GrantDocument(
+internal sealed record GrantDocument(
     string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false)
 {
     /// <summary>Begins <see cref="User"/> in a grant for a group. Such a grant needs format level 4.</summary>
@@ -55,7 +55,7 @@ public sealed record GrantDocument(
 /// <summary>
 /// The argument of an ACCESS request that changes users or grants. It is applied atomically, and omitted fields change nothing.
 /// </summary>
-public sealed record AccessPatch
+internal sealed record AccessPatch
 {
     /// <summary>The new access mode: <c>open</c> admits anonymous clients, and <c>required</c> makes clients log in.</summary>
     public string? Mode { get; init; }
@@ -79,7 +79,7 @@ public sealed record AccessPatch
 
 /// <summary>A user to create or update.</summary>
 /// <param name="Name">The name.</param>
-public sealed record UserPatch(string Name)
+internal sealed record UserPatch(string Name)
 {
     /// <summary>
     /// True creates the user and fails if it exists. False updates the user and fails if it does not exist. Null creates or updates.
@@ -112,4 +112,4 @@ public sealed record UserPatch(string Name)
 /// <param name="Salt">Random bytes.</param>
 /// <param name="StoredKey">The key with which the server verifies the client's proof.</param>
 /// <param name="ServerKey">The key with which the server authenticates itself to the client.</param>
-public sealed record CredentialDocument(string Mechanism, int Iterations, byte[] Salt, byte[] StoredKey, byte[] ServerKey);
+internal sealed record CredentialDocument(string Mechanism, int Iterations, byte[] Salt, byte[] StoredKey, byte[] ServerKey);

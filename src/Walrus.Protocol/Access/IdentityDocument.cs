@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// <param name="ReadsGroups">Whether the node reads groups from tokens.</param>
 /// <param name="CanDenyGroups">Whether the node accepts a deny grant for a group.</param>
 /// <param name="DeviceLogin">How <c>walrus-cli login</c> gets a token, or null if the node does not offer that.</param>
-public sealed record IdentityDocument(
+internal sealed record IdentityDocument(
     string? User, string? DisplayName, IReadOnlyList<string> Groups, bool ReadsGroups, bool CanDenyGroups,
     DeviceLoginDocument? DeviceLogin);
 
@@ -15,7 +15,7 @@ public sealed record IdentityDocument(
 /// <param name="Issuer">The OpenID Connect issuer.</param>
 /// <param name="ClientId">The ID of a public client.</param>
 /// <param name="Scopes">The scopes to request.</param>
-public sealed record DeviceLoginDocument(string Issuer, string ClientId, IReadOnlyList<string> Scopes)
+internal sealed record DeviceLoginDocument(string Issuer, string ClientId, IReadOnlyList<string> Scopes)
 {
     /// <summary>Further parameters of the authorization request, such as <c>audience</c>. Null from an older node.</summary>
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }

@@ -1,4 +1,4 @@
 namespace Walrus.Protocol;
 
 /// <summary>One SASL message from a client. Only the first message of a login has a mechanism.</summary>
-public sealed record LoginRequest(string? Mechanism, ReadOnlyMemory<byte> Message);
+internal sealed record LoginRequest(string? Mechanism, ReadOnlyMemory<byte> Message);

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>Keywords of the AUTH exchange.</summary>
-public static class LoginWords
+internal static class LoginWords
 {
     /// <summary>
     /// The keyword for the later steps of a SASL exchange. The broker sends a challenge as <c>OK CONTINUE base64</c>, and the client

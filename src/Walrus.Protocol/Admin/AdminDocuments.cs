@@ -17,7 +17,7 @@ public enum GroupKind
 
 /// <summary>The response to LIST-GROUPS.</summary>
 /// <param name="Groups">The groups, sorted by name.</param>
-public sealed record GroupListDocument(IReadOnlyList<GroupSummaryDocument> Groups);
+internal sealed record GroupListDocument(IReadOnlyList<GroupSummaryDocument> Groups);
 
 /// <summary>A group in the response to LIST-GROUPS.</summary>
 /// <param name="Group">The group's name.</param>
@@ -25,11 +25,11 @@ public sealed record GroupListDocument(IReadOnlyList<GroupSummaryDocument> Group
 /// <param name="State">Kafka's group state, such as <c>Stable</c> or <c>Empty</c>. Null for a native group.</param>
 /// <param name="Members">The member count. Null for a native group.</param>
 /// <param name="Topics">The topics in which the group has offsets or assigned partitions.</param>
-public sealed record GroupSummaryDocument(string Group, GroupKind Kind, string? State, int? Members, IReadOnlyList<string> Topics);
+internal sealed record GroupSummaryDocument(string Group, GroupKind Kind, string? State, int? Members, IReadOnlyList<string> Topics);
 
 /// <summary>The response to DESCRIBE-GROUP.</summary>
 /// <param name="Groups">The Kafka group of that name, if it exists, and then the native group of each topic that has one.</param>
-public sealed record GroupDetailsDocument(IReadOnlyList<GroupDetailDocument> Groups);
+internal sealed record GroupDetailsDocument(IReadOnlyList<GroupDetailDocument> Groups);
 
 /// <summary>A group in the response to DESCRIBE-GROUP.</summary>
 /// <param name="Group">The group's name.</param>
@@ -78,7 +78,7 @@ public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offs
 
 /// <summary>The response to LIST-OFFSETS, RESET-OFFSETS and DELETE-RECORDS.</summary>
 /// <param name="Partitions">The requested partitions, in ascending order.</param>
-public sealed record OffsetsDocument(IReadOnlyList<PartitionOffsetDocument> Partitions);
+internal sealed record OffsetsDocument(IReadOnlyList<PartitionOffsetDocument> Partitions);
 
 /// <summary>A resolved <see cref="LogPosition"/>.</summary>
 /// <param name="Partition">The partition number.</param>
@@ -89,4 +89,4 @@ public sealed record PartitionOffsetDocument(int Partition, long Offset, long En
 
 /// <summary>The response to <c>ROTATE-SECRET</c>.</summary>
 /// <param name="PendingNodes">The members that have not stored the newest secret. Unless it is empty, the old secret still works.</param>
-public sealed record SecretRotationDocument(IReadOnlyList<long> PendingNodes);
+internal sealed record SecretRotationDocument(IReadOnlyList<long> PendingNodes);

@@ -3,29 +3,29 @@ namespace Walrus.Protocol;
 /// <summary>
 /// <c>BACKUP-CUT</c>: returns the end offsets of all partitions at a moment when no transaction is partly committed. Needs format level 3.
 /// </summary>
-public sealed record BackupCutRequest : AdminRequest;
+internal sealed record BackupCutRequest : AdminRequest;
 
 /// <summary><c>BACKUP-OFFSETS</c>: returns the offsets and configs of Kafka groups as they were at a cut.</summary>
 /// <param name="Partition">An index into <see cref="BackupCutDocument.GroupLogEnds"/>.</param>
 /// <param name="End">The value at that index.</param>
-public sealed record BackupOffsetsRequest(int Partition, long End) : AdminRequest;
+internal sealed record BackupOffsetsRequest(int Partition, long End) : AdminRequest;
 
 /// <summary><c>PAUSE-COMPACTION</c>: keeps all nodes from starting compaction passes. Needs format level 3.</summary>
 /// <param name="DurationMs">The duration, at most one minute. It replaces any earlier one, so 0 ends the pause.</param>
-public sealed record PauseCompactionRequest(int DurationMs) : AdminRequest;
+internal sealed record PauseCompactionRequest(int DurationMs) : AdminRequest;
 
 /// <summary>A consistent cut through all logs: a transaction has either all or none of its commit markers below these offsets.</summary>
 /// <param name="GroupLogEnds">The high watermark of each partition of the log that stores Kafka groups.</param>
 /// <param name="Topics">All non-internal topics.</param>
-public sealed record BackupCutDocument(IReadOnlyList<long> GroupLogEnds, IReadOnlyList<TopicCutDocument> Topics);
+internal sealed record BackupCutDocument(IReadOnlyList<long> GroupLogEnds, IReadOnlyList<TopicCutDocument> Topics);
 
 /// <summary>One topic of a cut.</summary>
 /// <param name="Id">The topic ID.</param>
 /// <param name="Partitions">The partitions, by number.</param>
-public sealed record TopicCutDocument(long Id, IReadOnlyList<PartitionCutDocument> Partitions);
+internal sealed record TopicCutDocument(long Id, IReadOnlyList<PartitionCutDocument> Partitions);
 
 /// <summary>One partition of a cut.</summary>
 /// <param name="Start">The log start offset.</param>
 /// <param name="Stable">The last stable offset. Every transaction that starts below it has a marker below <paramref name="End"/>.</param>
 /// <param name="End">The high watermark.</param>
-public sealed record PartitionCutDocument(long Start, long Stable, long End);
+internal sealed record PartitionCutDocument(long Start, long Stable, long End);

@@ -96,4 +96,4 @@ public sealed record DiscardDeadLettersRequest(string Topic, string Group, DeadL
 /// <summary>The response to DISCARD-DEAD-LETTERS.</summary>
 /// <param name="Discarded">The number of letters that were closed.</param>
 /// <param name="Until">Null when finished. Otherwise the next request continues with this value.</param>
-public sealed record DeadLetterDiscardDocument(long Discarded, IReadOnlyList<long>? Until = null);
+internal sealed record DeadLetterDiscardDocument(long Discarded, IReadOnlyList<long>? Until = null);

@@ -61,7 +61,7 @@ public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
 }
 
 /// <summary>Converts a <see cref="LogPosition"/> to and from a JSON string.</summary>
-public sealed class LogPositionConverter : JsonConverter<LogPosition>
+internal sealed class LogPositionConverter : JsonConverter<LogPosition>
 {
     /// <inheritdoc/>
     public override LogPosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

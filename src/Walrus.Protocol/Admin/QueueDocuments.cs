@@ -4,16 +4,16 @@ namespace Walrus.Protocol;
 
 /// <summary><c>GROUP-CONFIGS</c>: returns a group's queue configs.</summary>
 /// <param name="Group">The group's name.</param>
-public sealed record GroupConfigsRequest(string Group) : AdminRequest;
+internal sealed record GroupConfigsRequest(string Group) : AdminRequest;
 
 /// <summary><c>CONFIGURE-GROUP</c>: changes a group's queue configs, which apply in all topics. Needs format level 3.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Configs">The new values. Null or an empty text restores the default.</param>
-public sealed record ConfigureGroupRequest(string Group, IReadOnlyDictionary<string, string?> Configs) : AdminRequest;
+internal sealed record ConfigureGroupRequest(string Group, IReadOnlyDictionary<string, string?> Configs) : AdminRequest;
 
 /// <summary>The response to GROUP-CONFIGS and CONFIGURE-GROUP.</summary>
 /// <param name="Configs">The configs that are set.</param>
-public sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> Configs);
+internal sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> Configs);
 
 /// <summary><c>RETRY-DEAD-LETTERS</c>: republishes dead letters that the broker has written, for a few seconds.</summary>
 /// <param name="Topic">The topic that the records came from.</param>

@@ -6,12 +6,12 @@ namespace Walrus.Protocol;
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
 /// <param name="Partitions">The partition count, if the topic is new.</param>
-public sealed record CreateQueueRequest(string Topic, string Group, int Partitions = 1) : AdminRequest;
+internal sealed record CreateQueueRequest(string Topic, string Group, int Partitions = 1) : AdminRequest;
 
 /// <summary><c>DESCRIBE-QUEUE</c>: returns a queue's open dead letters and the records that await a retry.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
-public sealed record QueueStatusRequest(string Topic, string Group) : AdminRequest;
+internal sealed record QueueStatusRequest(string Topic, string Group) : AdminRequest;
 
 /// <summary>The response to DESCRIBE-QUEUE.</summary>
 /// <param name="IsPaused">True if the group has <c>walrus.share.paused=true</c>.</param>
@@ -46,4 +46,4 @@ public sealed record RetryingRecordDocument(int Partition, long Offset, int Deli
 /// <param name="Partition">The partition number.</param>
 /// <param name="Offset">The record's offset.</param>
 /// <param name="DeadLetter">True to make it a dead letter. That also works while a consumer holds the record.</param>
-public sealed record UnblockRecordRequest(string Topic, string Group, int Partition, long Offset, bool DeadLetter = false) : AdminRequest;
+internal sealed record UnblockRecordRequest(string Topic, string Group, int Partition, long Offset, bool DeadLetter = false) : AdminRequest;

@@ -2,12 +2,12 @@ namespace Walrus.Protocol;
 
 /// <summary><c>LIST-SUBJECTS</c>: lists the schema registry's subjects with their versions.</summary>
 /// <param name="Subject">If set, only this subject.</param>
-public sealed record SubjectListRequest(string? Subject = null) : AdminRequest;
+internal sealed record SubjectListRequest(string? Subject = null) : AdminRequest;
 
 /// <summary><c>GET-SCHEMA</c>: returns a schema by its ID or its GUID.</summary>
 /// <param name="Id">The ID.</param>
 /// <param name="Guid">The GUID, which is used if there is no ID.</param>
-public sealed record SchemaRequest(int? Id = null, Guid? Guid = null) : AdminRequest;
+internal sealed record SchemaRequest(int? Id = null, Guid? Guid = null) : AdminRequest;
 
 /// <summary>
 /// <c>IMPORT-SCHEMA</c>: adds a version to a subject with a given schema ID, ignoring the subject's mode and compatibility level. The
@@ -16,51 +16,51 @@ public sealed record SchemaRequest(int? Id = null, Guid? Guid = null) : AdminReq
 /// <param name="Subject">The subject.</param>
 /// <param name="Version">The version and its schema's ID.</param>
 /// <param name="Schema">The schema.</param>
-public sealed record ImportSchemaRequest(string Subject, SubjectVersionDocument Version, SchemaDocument Schema) : AdminRequest;
+internal sealed record ImportSchemaRequest(string Subject, SubjectVersionDocument Version, SchemaDocument Schema) : AdminRequest;
 
 /// <summary><c>IMPORT-SCHEMA-SETTINGS</c>: sets the given settings, and leaves the others unchanged.</summary>
 /// <param name="Settings">The settings.</param>
 /// <param name="Subject">The subject, or null for the defaults.</param>
 /// <param name="NextId">If set, the registry never assigns a schema ID below this value.</param>
-public sealed record ImportSchemaSettingsRequest(SchemaSettingsDocument Settings, string? Subject = null, int? NextId = null)
+internal sealed record ImportSchemaSettingsRequest(SchemaSettingsDocument Settings, string? Subject = null, int? NextId = null)
     : AdminRequest;
 
 /// <summary>The response to <see cref="SubjectListRequest"/>.</summary>
 /// <param name="NextId">The ID of the next new schema.</param>
 /// <param name="Defaults">The registry-wide settings that were set explicitly.</param>
 /// <param name="Subjects">The subjects that the client may describe, in ordinal order.</param>
-public sealed record SubjectListDocument(int NextId, SchemaSettingsDocument Defaults, IReadOnlyList<SubjectDocument> Subjects);
+internal sealed record SubjectListDocument(int NextId, SchemaSettingsDocument Defaults, IReadOnlyList<SubjectDocument> Subjects);
 
 /// <summary>A subject of the schema registry.</summary>
 /// <param name="Subject">The name.</param>
 /// <param name="Settings">The settings that differ from the defaults.</param>
 /// <param name="Versions">The versions in ascending order, including soft-deleted ones.</param>
 /// <param name="Type">The type of the last version, or null if there is none.</param>
-public sealed record SubjectDocument(
+internal sealed record SubjectDocument(
     string Subject, SchemaSettingsDocument Settings, IReadOnlyList<SubjectVersionDocument> Versions, string? Type = null);
 
 /// <summary>A version of a subject.</summary>
 /// <param name="Version">The number.</param>
 /// <param name="Id">The ID of its schema.</param>
 /// <param name="Deleted">Whether it is soft-deleted.</param>
-public sealed record SubjectVersionDocument(int Version, int Id, bool Deleted = false);
+internal sealed record SubjectVersionDocument(int Version, int Id, bool Deleted = false);
 
 /// <summary>Schema registry settings, with the same values as in the REST API. Null means not set.</summary>
 /// <param name="Compatibility">A level such as <c>BACKWARD</c>.</param>
 /// <param name="Mode">A mode such as <c>READONLY</c>.</param>
 /// <param name="Normalize">Whether all schemas are normalized.</param>
-public sealed record SchemaSettingsDocument(string? Compatibility = null, string? Mode = null, bool? Normalize = null);
+internal sealed record SchemaSettingsDocument(string? Compatibility = null, string? Mode = null, bool? Normalize = null);
 
 /// <summary>The response to <see cref="SchemaRequest"/>.</summary>
 /// <param name="Schema">The schema, or null if the registry does not have it.</param>
-public sealed record FoundSchemaDocument(SchemaDocument? Schema);
+internal sealed record FoundSchemaDocument(SchemaDocument? Schema);
 
 /// <summary>A schema.</summary>
 /// <param name="Type"><c>AVRO</c>, <c>PROTOBUF</c> or <c>JSON</c>.</param>
 /// <param name="Text">The UTF-8 text. It is base64 in JSON, because string escaping could make it exceed the frame size limit.</param>
 /// <param name="References">The direct references.</param>
 /// <param name="Guid">The GUID. An import without one derives it from the content.</param>
-public sealed record SchemaDocument(
+internal sealed record SchemaDocument(
     string Type, ReadOnlyMemory<byte> Text, IReadOnlyList<SchemaReferenceDocument> References, Guid? Guid = null);
 
 /// <summary>A schema's dependency.</summary>
@@ -68,4 +68,4 @@ public sealed record SchemaDocument(
 /// <param name="Subject">The referenced subject.</param>
 /// <param name="Version">The referenced version.</param>
 /// <param name="Id">The ID of the referenced schema. Ignored in an import.</param>
-public sealed record SchemaReferenceDocument(string Name, string Subject, int Version, int Id = 0);
+internal sealed record SchemaReferenceDocument(string Name, string Subject, int Version, int Id = 0);

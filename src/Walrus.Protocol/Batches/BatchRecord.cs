@@ -2,7 +2,7 @@ namespace Walrus.Protocol;
 
 /// <summary>One record of a record batch.</summary>
 /// <param name="Value">The record value, or null for a tombstone. Text commands such as GET return a null value as empty.</param>
-public readonly record struct BatchRecord(ReadOnlyMemory<byte>? Value)
+internal readonly record struct BatchRecord(ReadOnlyMemory<byte>? Value)
 {
     /// <summary>The entry's offset; ignored when a batch is written, because the broker assigns it.</summary>
     public Offset Offset { get; init; }

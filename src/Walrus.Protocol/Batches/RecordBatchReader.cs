@@ -4,7 +4,7 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>Parses the record batches of a READ response. Never throws on malformed input.</summary>
-public static class RecordBatchReader
+internal static class RecordBatchReader
 {
     private const short CompressionBits = 0b111;
 

@@ -4,7 +4,7 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>Writes a Kafka record batch for APPEND (docs/internals/formats/record-batch.md).</summary>
-public static class RecordBatchWriter
+internal static class RecordBatchWriter
 {
     /// <summary>The size of the record batch header, in bytes.</summary>
     internal const int HeaderBytes = 61;

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// The administrative commands whose only argument is a JSON object. Each responds with a JSON object, which is empty if the command has no
 /// result.
 /// </summary>
-public static class AdminCommands
+internal static class AdminCommands
 {
     private static readonly (RequestKind Kind, string Word, Type Argument)[] All =
     [

@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 /// The commands of the native protocol. REGISTER, PUT, GET, FETCH, STATE and METRICS come from the original Walrus implementation. The
 /// other commands are extensions, which the original does not support.
 /// </summary>
-public enum RequestKind
+internal enum RequestKind
 {
     /// <summary>The frame is not a valid command. <see cref="Request.Error"/> has the reason.</summary>
     Invalid,

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>Maps request kinds to their keywords.</summary>
-public static class RequestKinds
+internal static class RequestKinds
 {
     /// <summary>Returns the command's keyword, which is the first token of the request.</summary>
     public static string WordOf(RequestKind kind) => kind switch

@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 /// One step of rebuilding a lost cluster from the object store of its tiered storage. Every step first checks that the node uses that
 /// object store, and binds the cluster to it. A step with no property set does nothing else.
 /// </summary>
-public sealed record AdoptionDocument
+internal sealed record AdoptionDocument
 {
     /// <summary>The topic to create.</summary>
     public AdoptedTopicDocument? Topic { get; init; }
@@ -21,7 +21,7 @@ public sealed record AdoptionDocument
 /// <param name="Ends">For each partition, the end offset (exclusive) of its segments in the object store.</param>
 /// <param name="NextSegments">For each partition, the number to give its new open segment.</param>
 /// <param name="Settings">The topic's overrides of the cluster defaults.</param>
-public sealed record AdoptedTopicDocument(
+internal sealed record AdoptedTopicDocument(
     string Name, Guid Uuid, IReadOnlyList<long> Ends, IReadOnlyList<int> NextSegments, OwnSettingsDocument Settings);
 
 /// <summary>
@@ -31,7 +31,7 @@ public sealed record AdoptedTopicDocument(
 /// <param name="Partition">The partition number.</param>
 /// <param name="Start">The log start offset.</param>
 /// <param name="Segments">At most 1,000 segments, oldest first.</param>
-public sealed record AdoptedSegmentsDocument(string Topic, int Partition, long Start, IReadOnlyList<AdoptedSegmentDocument> Segments);
+internal sealed record AdoptedSegmentsDocument(string Topic, int Partition, long Start, IReadOnlyList<AdoptedSegmentDocument> Segments);
 
 /// <summary>
 /// A segment in the object store, with the values from its object key and the object's trailer. Times are in Unix milliseconds.
@@ -47,6 +47,6 @@ public sealed record AdoptedSegmentsDocument(string Topic, int Partition, long S
 /// <param name="Latest">The largest record timestamp.</param>
 /// <param name="FirstArrival">When the first record arrived.</param>
 /// <param name="LastArrival">When the last record arrived.</param>
-public sealed record AdoptedSegmentDocument(
+internal sealed record AdoptedSegmentDocument(
     int Segment, int Generation, long Id, long Length, int Chunks, long First, long End, long Records, long Latest, long FirstArrival,
     long LastArrival);

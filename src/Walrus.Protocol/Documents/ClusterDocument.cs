@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>The CLUSTER response: one node's view of the cluster.</summary>
-public sealed record ClusterDocument
+internal sealed record ClusterDocument
 {
     /// <summary>The cluster id.</summary>
     public required string ClusterId { get; init; }
@@ -70,7 +70,7 @@ public sealed record ClusterDocument
 /// <param name="Segments">The number of such segments.</param>
 /// <param name="Ranges">Their offsets, at most 100 ranges.</param>
 /// <param name="IsTruncated">Whether there are more ranges.</param>
-public sealed record ClusterUnavailableDocument(long Segments, IReadOnlyList<UnavailableRangeDocument> Ranges, bool IsTruncated);
+internal sealed record ClusterUnavailableDocument(long Segments, IReadOnlyList<UnavailableRangeDocument> Ranges, bool IsTruncated);
 
 /// <summary>Consecutive offsets that no running node has.</summary>
 /// <param name="Topic">The topic's name.</param>
@@ -79,7 +79,7 @@ public sealed record ClusterUnavailableDocument(long Segments, IReadOnlyList<Una
 /// <param name="End">The end offset (exclusive), or null if the range includes the open segment.</param>
 /// <param name="NextSegment">The number of the segment after the range, or null if the range includes the open segment.</param>
 /// <param name="DownNodes">The nodes that are down and may have the records. Empty if the records are lost.</param>
-public sealed record UnavailableRangeDocument(
+internal sealed record UnavailableRangeDocument(
     string Topic, int Partition, long Start, long? End, int? NextSegment, IReadOnlyList<long> DownNodes);
 
 /// <summary>One zone of the cluster.</summary>
@@ -87,14 +87,14 @@ public sealed record UnavailableRangeDocument(
 /// <param name="Nodes">The IDs of the nodes in the zone.</param>
 /// <param name="CanBeLost">Whether the cluster would stay readable and writable if the zone failed now.</param>
 /// <param name="Reasons">Why the zone cannot be lost. Empty if it can.</param>
-public sealed record ClusterZoneDocument(string Rack, IReadOnlyList<long> Nodes, bool CanBeLost, IReadOnlyList<string> Reasons);
+internal sealed record ClusterZoneDocument(string Rack, IReadOnlyList<long> Nodes, bool CanBeLost, IReadOnlyList<string> Reasons);
 
 /// <summary>The progress of the current round of disk balancing.</summary>
 /// <param name="MovedReplicas">The number of replicas that have moved.</param>
 /// <param name="MovedBytes">The size of the replicas that have moved.</param>
 /// <param name="PendingReplicas">The number of replicas that are moving or waiting.</param>
 /// <param name="PendingBytes">The size of the replicas that are moving or waiting.</param>
-public sealed record ClusterBalancingDocument(long MovedReplicas, long MovedBytes, long PendingReplicas, long PendingBytes);
+internal sealed record ClusterBalancingDocument(long MovedReplicas, long MovedBytes, long PendingReplicas, long PendingBytes);
 
 /// <summary>The state of tiered storage.</summary>
 /// <param name="Location">The responding node's object store, or null if it has none.</param>
@@ -104,7 +104,7 @@ public sealed record ClusterBalancingDocument(long MovedReplicas, long MovedByte
 /// <param name="PendingBytes">The size of the waiting segments.</param>
 /// <param name="PendingMs">The age of the oldest waiting segment, in milliseconds.</param>
 /// <param name="Problems">The tiered storage errors on the responding node, each with its fix if there is one.</param>
-public sealed record ClusterTierDocument(
+internal sealed record ClusterTierDocument(
     string? Location, long Objects, long Bytes, long PendingSegments, long PendingBytes, long PendingMs, IReadOnlyList<string> Problems)
 {
     /// <summary>Why the object store is not this cluster's, with the fix. Null, and absent from the JSON, without a conflict.</summary>
@@ -117,11 +117,11 @@ public sealed record ClusterTierDocument(
 /// <param name="Term">The Raft term.</param>
 /// <param name="Voters">The node IDs of the voters, in ascending order.</param>
 /// <param name="Learners">The node IDs of the learners, in ascending order.</param>
-public sealed record ClusterRaftDocument(long? Leader, long Term, IReadOnlyList<long> Voters, IReadOnlyList<long> Learners);
+internal sealed record ClusterRaftDocument(long? Leader, long Term, IReadOnlyList<long> Voters, IReadOnlyList<long> Learners);
 
 /// <summary>Re-replication progress.</summary>
 /// <param name="Waiting">Replicas that are queued.</param>
 /// <param name="UnderWay">Replicas being copied.</param>
 /// <param name="Done">Replicas completed since repair was last idle.</param>
 /// <param name="BytesCopied">Bytes copied for completed and running repairs.</param>
-public sealed record ClusterRepairDocument(long Waiting, long UnderWay, long Done, long BytesCopied);
+internal sealed record ClusterRepairDocument(long Waiting, long UnderWay, long Done, long BytesCopied);

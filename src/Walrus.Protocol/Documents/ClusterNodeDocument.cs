@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>One node in the response to CLUSTER.</summary>
-public sealed record ClusterNodeDocument
+internal sealed record ClusterNodeDocument
 {
     /// <summary>The node id.</summary>
     public required long Id { get; init; }

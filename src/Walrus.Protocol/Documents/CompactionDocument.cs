@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 
 /// <summary>A partition's log compaction progress.</summary>
 /// <param name="CleanEnd">Each key occurs at most once below this offset.</param>
-public sealed record CompactionDocument(long CleanEnd)
+internal sealed record CompactionDocument(long CleanEnd)
 {
     /// <summary>The node that is compacting the partition, or null if no pass is running.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -21,4 +21,4 @@ public sealed record CompactionDocument(long CleanEnd)
 /// <param name="DurationMs">The duration in milliseconds.</param>
 /// <param name="Kept">The number of records that remained.</param>
 /// <param name="Removed">The number of records that were removed.</param>
-public sealed record CompactionPassDocument(int Segment, long FinishedAt, long DurationMs, long Kept, long Removed);
+internal sealed record CompactionPassDocument(int Segment, long FinishedAt, long DurationMs, long Kept, long Removed);

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>The DESCRIBE response: a topic's committed metadata.</summary>
-public sealed record DescriptionDocument
+internal sealed record DescriptionDocument
 {
     /// <summary>The topic's name.</summary>
     public required string Name { get; init; }
@@ -46,7 +46,7 @@ public sealed record DescriptionDocument
 /// <summary>A partition in the DESCRIBE response.</summary>
 /// <param name="Partition">The partition number.</param>
 /// <param name="Segments">The partition's segments, in ascending order. New records are appended to the last one.</param>
-public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments)
+internal sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments)
 {
     /// <summary>The log start offset. Null from older brokers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -66,7 +66,7 @@ public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<Des
 }
 
 /// <summary>A segment in the DESCRIBE response.</summary>
-public sealed record DescribedSegmentDocument
+internal sealed record DescribedSegmentDocument
 {
     /// <summary>The segment number, starting at 1.</summary>
     public required int Segment { get; init; }

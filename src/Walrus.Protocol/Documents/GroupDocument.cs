@@ -5,13 +5,13 @@ namespace Walrus.Protocol;
 /// <summary>The response to GROUPS, which lists a topic's consumer groups.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Groups">Its groups' names, sorted (ordinal).</param>
-public sealed record GroupsDocument(string Topic, IReadOnlyList<string> Groups);
+internal sealed record GroupsDocument(string Topic, IReadOnlyList<string> Groups);
 
 /// <summary>The response to GROUP, which reports a consumer group's offsets and lag.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
 /// <param name="Partitions">The group's progress in each partition, in order.</param>
-public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<GroupPartitionDocument> Partitions)
+internal sealed record GroupDocument(string Topic, string Group, IReadOnlyList<GroupPartitionDocument> Partitions)
 {
     /// <summary>The response to DESCRIBE-QUEUE. The broker omits it, and <c>walrus-cli</c> adds it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -25,7 +25,7 @@ public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<Gro
 /// <param name="Lag">The number of unconsumed entries.</param>
 /// <param name="InFlight">The number of delivered but unacknowledged entries.</param>
 /// <param name="DoneAbove">The number of consumed entries above the position.</param>
-public sealed record GroupPartitionDocument(int Partition, long Position, long End, long Lag, int InFlight, long DoneAbove)
+internal sealed record GroupPartitionDocument(int Partition, long Position, long End, long Lag, int InFlight, long DoneAbove)
 {
     /// <summary>The number of records that await a redelivery. Reported from format level 3.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

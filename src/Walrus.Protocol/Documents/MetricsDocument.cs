@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>The fields of the METRICS response that clients read. The dictionaries are keyed by node ID.</summary>
-public sealed record MetricsDocument
+internal sealed record MetricsDocument
 {
     /// <summary>The id of the responding node.</summary>
     public required long Id { get; init; }
@@ -35,16 +35,16 @@ public sealed record MetricsDocument
 }
 
 /// <summary>A position in the Raft log.</summary>
-public sealed record LogPositionDocument(long Index);
+internal sealed record LogPositionDocument(long Index);
 
 /// <summary>The JSON object that encloses the Raft membership in the METRICS response.</summary>
 /// <param name="Membership">The membership itself.</param>
-public sealed record MembershipConfigDocument(MembershipDocument Membership);
+internal sealed record MembershipConfigDocument(MembershipDocument Membership);
 
 /// <summary>Voters and members of the cluster.</summary>
 /// <param name="Configs">The sets of voter IDs. There is one set, or two during a joint-consensus membership change.</param>
 /// <param name="Nodes">All members by node ID, including learners.</param>
-public sealed record MembershipDocument(IReadOnlyList<IReadOnlyList<long>> Configs, IReadOnlyDictionary<long, MemberDocument> Nodes);
+internal sealed record MembershipDocument(IReadOnlyList<IReadOnlyList<long>> Configs, IReadOnlyDictionary<long, MemberDocument> Nodes);
 
 /// <summary>A Raft member in the METRICS response. It is currently an empty JSON object; later versions may add fields.</summary>
-public sealed record MemberDocument;
+internal sealed record MemberDocument;

@@ -41,4 +41,4 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(SchemaCheckDocument))]
 [JsonSerializable(typeof(SchemaDiffDocument))]
 [JsonSerializable(typeof(DeletedVersionsDocument))]
-public sealed partial class ProtocolJson : JsonSerializerContext;
+internal sealed partial class ProtocolJson : JsonSerializerContext;

@@ -9,7 +9,7 @@ namespace Walrus.Protocol;
 /// <param name="Defaults">The default topic settings.</param>
 /// <param name="Topics">All non-internal topics, sorted by name.</param>
 /// <param name="Access">The users, credentials, grants and access mode.</param>
-public sealed record SavedClusterDocument(
+internal sealed record SavedClusterDocument(
     string ClusterId, int Level, int Shares, OwnSettingsDocument Defaults, IReadOnlyList<SavedTopicDocument> Topics, AccessPatch Access);
 
 /// <summary>A topic in the SAVE response.</summary>
@@ -19,7 +19,7 @@ public sealed record SavedClusterDocument(
 /// <param name="Partitions">The partition count.</param>
 /// <param name="Settings">The overrides of the cluster defaults.</param>
 /// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
-public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept)
+internal sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept)
 {
     internal bool IsSchedule => $"\n{Kept}".Contains($"\n{ScheduleNames.Target}=", StringComparison.Ordinal);
 }
@@ -28,7 +28,7 @@ public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Par
 /// <param name="Cursors">Named read positions, including the one that GET uses.</param>
 /// <param name="Groups">The offsets of native consumer groups, with one item per group and partition.</param>
 /// <param name="KafkaGroups">The committed offsets of Kafka consumer groups.</param>
-public sealed record PositionsDocument(
+internal sealed record PositionsDocument(
     IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups)
 {
     /// <summary>The configs of the Kafka groups that have any. Null if there are none.</summary>
@@ -47,7 +47,7 @@ public sealed record PositionsDocument(
 /// <summary>The configs of a Kafka group, in a backup.</summary>
 /// <param name="Group">The group ID.</param>
 /// <param name="Configs">The configs that override the defaults, by their Kafka names.</param>
-public sealed record SavedGroupConfigDocument(string Group, IReadOnlyDictionary<string, string> Configs);
+internal sealed record SavedGroupConfigDocument(string Group, IReadOnlyDictionary<string, string> Configs);
 
 /// <summary>The offset of a cursor (a named read position) in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
@@ -55,7 +55,7 @@ public sealed record SavedGroupConfigDocument(string Group, IReadOnlyDictionary<
 /// <param name="Partition">The partition number.</param>
 /// <param name="Cursor">The cursor's name.</param>
 /// <param name="Position">The next offset to deliver.</param>
-public sealed record SavedCursorDocument(string Topic, long Id, int Partition, string Cursor, long Position);
+internal sealed record SavedCursorDocument(string Topic, long Id, int Partition, string Cursor, long Position);
 
 /// <summary>A native consumer group's progress in one partition, in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>
@@ -64,7 +64,7 @@ public sealed record SavedCursorDocument(string Topic, long Id, int Partition, s
 /// <param name="Group">The group's name.</param>
 /// <param name="Position">All entries below this offset are consumed.</param>
 /// <param name="Done">Consumed ranges above the position, as pairs of start and exclusive end.</param>
-public sealed record SavedGroupDocument(string Topic, long Id, int Partition, string Group, long Position, IReadOnlyList<long> Done)
+internal sealed record SavedGroupDocument(string Topic, long Id, int Partition, string Group, long Position, IReadOnlyList<long> Done)
 {
     /// <summary>The stored delivery counts, as triples: offset, count, and 0 (retry), 1 (exhausted) or 2 (rejected).</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -82,10 +82,10 @@ public sealed record SavedGroupDocument(string Topic, long Id, int Partition, st
 /// <param name="Group">The group's name.</param>
 /// <param name="Position">The next offset that the group reads.</param>
 /// <param name="Metadata">The metadata string that the client committed with the offset.</param>
-public sealed record SavedCommitDocument(string Topic, long Id, int Partition, string Group, long Position, string Metadata);
+internal sealed record SavedCommitDocument(string Topic, long Id, int Partition, string Group, long Position, string Metadata);
 
 /// <summary>The argument of RESTORE. Null properties are ignored.</summary>
-public sealed record RestorePatch
+internal sealed record RestorePatch
 {
     /// <summary>The topic to create or configure.</summary>
     public RestoredTopicDocument? Topic { get; init; }
@@ -103,7 +103,7 @@ public sealed record RestorePatch
 /// <param name="Starts">The first offset of each partition; empty for an existing topic.</param>
 /// <param name="Settings">The topic's overrides of the cluster defaults.</param>
 /// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
-public sealed record RestoredTopicDocument(string Name, IReadOnlyList<long> Starts, OwnSettingsDocument Settings, string Kept)
+internal sealed record RestoredTopicDocument(string Name, IReadOnlyList<long> Starts, OwnSettingsDocument Settings, string Kept)
 {
     /// <summary>Whether a schedule topic may deliver. Otherwise it is paused, because its original may still be delivering.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// <param name="OverdueMs">How long that record has been due, or how long a partition has been unreadable. Otherwise 0.</param>
 /// <param name="IsComplete">False if some records are not counted, so that the figures are lower bounds.</param>
 /// <param name="Problem">Why records are not delivered or not counted, or null.</param>
-public sealed record ScheduleDocument(string Target, long Pending, long? NextDue, long OverdueMs, bool IsComplete, string? Problem)
+internal sealed record ScheduleDocument(string Target, long Pending, long? NextDue, long OverdueMs, bool IsComplete, string? Problem)
 {
     /// <summary>How far ahead a record may be due.</summary>
     public long DelayMaxMs { get; init; }

@@ -9,7 +9,7 @@ namespace Walrus.Protocol;
 /// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">The retention size per partition, in bytes; 0 is unlimited.</param>
-public sealed record SettingsDocument(
+internal sealed record SettingsDocument(
     int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes)
 {
     /// <summary>The name of the <see cref="Walrus.Partitioner"/>. Null means <c>crc32c</c>.</summary>
@@ -24,7 +24,7 @@ public sealed record SettingsDocument(
 /// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
 /// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">The retention size per partition, in bytes; 0 is unlimited.</param>
-public sealed record OwnSettingsDocument(
+internal sealed record OwnSettingsDocument(
     int? ReplicationFactor, string? Acks, long? SegmentEntries, long? SegmentBytes, long? RetentionAge, long? RetentionBytes)
 {
     /// <summary>The name of the <see cref="Walrus.Partitioner"/>.</summary>

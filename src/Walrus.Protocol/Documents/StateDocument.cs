@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// The response to STATE. The first five fields describe partition 0, and their names and types never change. Readers skip unknown fields.
 /// The dictionaries are keyed by segment number. Pass sorted dictionaries, because they are serialized in enumeration order.
 /// </summary>
-public sealed record StateDocument
+internal sealed record StateDocument
 {
     /// <summary>The open segment's number, from 1.</summary>
     public required int CurrentSegment { get; init; }
@@ -41,7 +41,7 @@ public sealed record StateDocument
 }
 
 /// <summary>One partition of a topic in the response to STATE.</summary>
-public sealed record PartitionDocument
+internal sealed record PartitionDocument
 {
     /// <summary>The partition's number, from 0.</summary>
     public required int Partition { get; init; }

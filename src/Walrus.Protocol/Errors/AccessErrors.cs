@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>Authentication and authorization error messages, without the <c>ERR </c> prefix.</summary>
-public static class AccessErrors
+internal static class AccessErrors
 {
     /// <summary>AUTH has no mechanism argument.</summary>
     public const string AuthRequiresMechanism = "AUTH requires a mechanism";

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>The stable error messages of APPEND and READ, without the <c>ERR </c> prefix.</summary>
-public static class BatchTexts
+internal static class BatchTexts
 {
     /// <summary>The error for an APPEND request that lacks its partition or batch argument.</summary>
     public const string AppendRequiresAll = "APPEND requires a partition and a batch";

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// Error messages of the native protocol, without the <c>ERR </c> prefix. Released clients match these texts, so they are stable. See
 /// <see cref="ServerErrors.Classify"/> and docs/protocol.md.
 /// </summary>
-public static class ErrorTexts
+internal static class ErrorTexts
 {
     /// <summary>The first token is not a known command. Commands are upper case.</summary>
     public const string UnknownCommand = "unknown command";

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>The stable error messages of consumer group requests.</summary>
-public static class GroupErrors
+internal static class GroupErrors
 {
     /// <summary>The <c>max</c> argument of TAKE or RECEIVE is not a number from 1 to 1,000.</summary>
     public const string InvalidEntryCount = "invalid entry count";

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Protocol;
 
 /// <summary>The stable error messages of PRODUCE and PRODUCER. Clients parse the numbers in them.</summary>
-public static class ProducerTexts
+internal static class ProducerTexts
 {
     /// <summary>The error for a PRODUCE request with missing arguments.</summary>
     public const string ProduceRequiresAll = "PRODUCE requires a partition, a producer, an epoch, a sequence, lengths and a payload";

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>The error messages of SAVE and RESTORE, without the <c>ERR </c> prefix.</summary>
-public static class SavingErrors
+internal static class SavingErrors
 {
     /// <summary>The SAVE argument is not a number.</summary>
     public const string SaveRequiresNumber = "SAVE requires a numeric share, or nothing";

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// A pooled, growable buffer that collects frames for one write. <see cref="BeginFrame"/> and <see cref="EndFrame"/> write a frame of
 /// unknown length. Not thread-safe.
 /// </summary>
-public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
+internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int NoFrame = -1;
 

@@ -4,7 +4,7 @@ using System.Buffers.Binary;
 namespace Walrus.Protocol;
 
 /// <summary>The result of a <see cref="FrameReader"/> read.</summary>
-public enum FrameReadStatus
+internal enum FrameReadStatus
 {
     /// <summary>No complete frame is buffered. Call again with more bytes.</summary>
     NeedMore,
@@ -26,7 +26,7 @@ public enum FrameReadStatus
 /// thread-safe.
 /// </summary>
 /// <remarks>The caller never needs to buffer more than <c>frameBytesMax</c> plus one header.</remarks>
-public sealed class FrameReader
+internal sealed class FrameReader
 {
     private readonly int _frameBytesMax;
     private long _bytesToDrop;

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// Writes frames whose length is known in advance: <c>[u32 little-endian: length][length bytes]</c>. For a frame of unknown length, use
 /// <see cref="FrameBuffer"/>. See also <see cref="FrameReader"/>.
 /// </summary>
-public static class FrameWriter
+internal static class FrameWriter
 {
     /// <summary>The size of the frame header, in bytes.</summary>
     public const int HeaderBytes = sizeof(uint);

@@ -9,7 +9,7 @@ namespace Walrus.Protocol;
 /// Encodes TAKE and RECEIVE responses after <c>OK </c>. The first line is the entry count. Each entry has a line <c>partition offset count
 /// receipt length</c>, which can end with <c>suspect</c>, then its payload and a line feed.
 /// </summary>
-public static class DeliveredEntries
+internal static class DeliveredEntries
 {
     private const byte LineEnd = (byte)'\n';
     private const byte Space = (byte)' ';

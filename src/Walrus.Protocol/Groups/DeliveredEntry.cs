@@ -8,7 +8,7 @@ namespace Walrus.Protocol;
 /// </param>
 /// <param name="Receipt">The token to pass to ACK, RELEASE or EXTEND; <see cref="NoReceipt"/> for an entry of TAKE.</param>
 /// <param name="Payload">The entry's bytes.</param>
-public readonly record struct DeliveredEntry(int Partition, long Offset, int Count, string Receipt, ReadOnlyMemory<byte> Payload)
+internal readonly record struct DeliveredEntry(int Partition, long Offset, int Count, string Receipt, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The receipt placeholder for an entry that needs no acknowledgement.</summary>
     public const string NoReceipt = "-";

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 namespace Walrus.Protocol;
 
 /// <summary>The target of a SEEK.</summary>
-public enum SeekPlace
+internal enum SeekPlace
 {
     /// <summary>The offset in <see cref="GroupRequest.Offset"/>.</summary>
     Offset = 0,
@@ -17,7 +17,7 @@ public enum SeekPlace
 }
 
 /// <summary>The arguments of a consumer group request. Unused properties keep their defaults.</summary>
-public sealed record GroupRequest
+internal sealed record GroupRequest
 {
     internal const string WholeWord = "whole";
     internal const string KeepWord = "keep";

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// <summary>The response to ACK, RELEASE and EXTEND, which identify delivered entries by their receipt tokens.</summary>
 /// <param name="Done">The number of receipts that were applied, by this request or an earlier one.</param>
 /// <param name="Late">The receipts that had no effect, because the entry was redelivered or the group was reset.</param>
-public sealed record SettledReceipts(int Done, IReadOnlyList<string> Late)
+internal sealed record SettledReceipts(int Done, IReadOnlyList<string> Late)
 {
     /// <summary>Encodes the response, without the <c>OK </c> prefix.</summary>
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(string.Join(' ', [Done.ToString(CultureInfo.InvariantCulture), .. Late]));

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>A parsed request or a parse error. The payload is a slice of the frame and is valid only as long as that memory.</summary>
-public readonly struct Request
+internal readonly struct Request
 {
     /// <summary>The <see cref="Partition"/> value with which an APPEND request lets the broker choose the partition.</summary>
     public const int AnyPartition = -1;

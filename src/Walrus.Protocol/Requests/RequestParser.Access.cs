@@ -6,7 +6,7 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     /// <summary>Parses <c>AUTH mechanism [base64]</c>, which starts a login, and <c>AUTH CONTINUE base64</c>, which continues it.</summary>
     private static Request ParseAuth(in ReadOnlySequence<byte> arguments)

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     private const int AdminBytesMax = 64 * 1024;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     private static Request ParseAppend(TopicName topic, in ReadOnlySequence<byte> body, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
     {

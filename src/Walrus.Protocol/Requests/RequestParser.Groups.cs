@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     // The maximum size of a group command's arguments: the topic, the group, the numbers, the receipt tokens and an escaped reason.
     private const int GroupBytesMax =

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     private const byte Comma = (byte)',';
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     /// <summary>
     /// Parses the backup command SAVE. Its optional number selects one shard of the consumer offsets instead of the cluster metadata.

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// the rest of the frame, byte for byte. Commands without a payload ignore trailing white space. Missing arguments are reported before
 /// invalid names or numbers. See also <see cref="RequestWriter"/>.
 /// </summary>
-public static partial class RequestParser
+internal static partial class RequestParser
 {
     // The parser tokenizes only this many leading bytes of a body. That covers the longest command without a payload, a 335-byte FETCH.
     private const int HeadBytesMax = 512;

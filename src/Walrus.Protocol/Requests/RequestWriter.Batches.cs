@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestWriter
+internal static partial class RequestWriter
 {
     /// <summary>The maximum size of an APPEND frame, excluding the batch.</summary>
     public static int AppendOverheadBytesMax(TopicName topic) =>

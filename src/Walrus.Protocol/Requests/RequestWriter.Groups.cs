@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestWriter
+internal static partial class RequestWriter
 {
     /// <summary>Writes a consumer group request.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="kind"/> is not a consumer group command.</exception>

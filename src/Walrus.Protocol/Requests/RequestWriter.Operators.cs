@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestWriter
+internal static partial class RequestWriter
 {
     /// <summary>Writes a <c>CLUSTER</c> request, which queries the cluster status.</summary>
     public static void WriteCluster(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Cluster);

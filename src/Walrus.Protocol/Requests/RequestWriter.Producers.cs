@@ -5,7 +5,7 @@ using System.Text.Unicode;
 
 namespace Walrus.Protocol;
 
-public static partial class RequestWriter
+internal static partial class RequestWriter
 {
     /// <summary>The maximum size of a number and its separator.</summary>
     private const int ItemBytesMax = NumberBytesMax + 1;

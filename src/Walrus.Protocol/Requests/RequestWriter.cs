@@ -5,7 +5,7 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>Writes commands as whole frames. See also <see cref="RequestParser"/>.</summary>
-public static partial class RequestWriter
+internal static partial class RequestWriter
 {
     private const int NumberBytesMax = 20;
 

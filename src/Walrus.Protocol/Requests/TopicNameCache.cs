@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// A fixed-size, direct-mapped cache of topic names, which avoids a string allocation per request. Thread-safe, because each slot is one
 /// reference that is read once.
 /// </summary>
-public sealed class TopicNameCache
+internal sealed class TopicNameCache
 {
     private const int PlacesByDefault = 64;
 

@@ -5,7 +5,7 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>The response to PRODUCER, after <c>OK </c>: a unique producer ID and its initial epoch.</summary>
-public readonly record struct ProducerGrant(ProducerId Id, ProducerEpoch Epoch)
+internal readonly record struct ProducerGrant(ProducerId Id, ProducerEpoch Epoch)
 {
     // An upper bound for the payload's length: a 19-digit ID, a space and a 5-digit epoch.
     private const int BytesMax = 32;

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// <summary>The REMOVE response: <c>removed</c> or <c>draining N</c>.</summary>
 /// <param name="IsRemoved">Whether the node has left the cluster.</param>
 /// <param name="Left">The number of segment leaderships and replicas that remain on the node.</param>
-public readonly record struct RemovalProgress(bool IsRemoved, long Left)
+internal readonly record struct RemovalProgress(bool IsRemoved, long Left)
 {
     private const string RemovedWord = "removed";
     private const string DrainingWord = "draining ";

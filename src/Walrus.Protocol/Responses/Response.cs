@@ -4,7 +4,7 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>The kind of response.</summary>
-public enum ResponseKind
+internal enum ResponseKind
 {
     /// <summary>The response is invalid for the request. Close the connection.</summary>
     Malformed,
@@ -20,7 +20,7 @@ public enum ResponseKind
 }
 
 /// <summary>One parsed response. The payload is a slice of the frame it was parsed from and lives as long as that memory.</summary>
-public readonly struct Response
+internal readonly struct Response
 {
     /// <summary>The kind of response.</summary>
     public ResponseKind Kind { get; init; }

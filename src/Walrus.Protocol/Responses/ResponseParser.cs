@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// Parses responses without copying, and never throws on malformed input. The parser needs the request kind, because responses are
 /// ambiguous: <c>OK 5 a</c> is the payload "5 a" for GET, but the next index 5 and the payload "a" for FETCH.
 /// </summary>
-public static class ResponseParser
+internal static class ResponseParser
 {
     // The number of leading bytes to examine. The longest prefix has 23 bytes: "OK ", a 19-digit index and a space.
     private const int HeadBytesMax = 32;

@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Walrus.Protocol;
 
 /// <summary>Writes responses as whole frames. See also <see cref="ResponseParser"/>.</summary>
-public static class ResponseWriter
+internal static class ResponseWriter
 {
     private const int NumberBytesMax = 20;
 

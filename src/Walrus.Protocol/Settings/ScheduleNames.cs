@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Protocol;
 
 /// <summary>The topic configs and record headers of scheduled delivery.</summary>
-public static class ScheduleNames
+internal static class ScheduleNames
 {
     /// <summary>The config that makes a topic a schedule topic. It names the topic that due records are appended to.</summary>
     public const string Target = "walrus.schedule.target";

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>The names of topic settings in JSON and on the command line.</summary>
-public static class SettingNames
+internal static class SettingNames
 {
     /// <summary>The number of replicas of each new segment.</summary>
     public const string ReplicationFactor = "replication_factor";

@@ -10,7 +10,7 @@ namespace Walrus.Protocol;
 /// Converts a <see cref="SettingsPatch"/> to and from JSON. The object has one field for each changed setting, and null resets a setting to
 /// its default. Unknown fields are rejected.
 /// </summary>
-public static class SettingsPatchJson
+internal static class SettingsPatchJson
 {
     /// <summary>Maximum size of the JSON in a settings request.</summary>
     internal const int BytesMax = 4_096;
@@ -211,7 +211,7 @@ public static class SettingsPatchJson
 }
 
 /// <summary>Converts a <see cref="SettingsPatch"/> within another JSON document.</summary>
-public sealed class SettingsPatchConverter : JsonConverter<SettingsPatch>
+internal sealed class SettingsPatchConverter : JsonConverter<SettingsPatch>
 {
     /// <inheritdoc/>
     public override SettingsPatch Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -134,7 +134,7 @@ public readonly record struct Grant(
     /// <summary>Whether a user, host or resource name is non-empty, within the length limit and free of control characters.</summary>
     internal static bool IsText(string? text) =>
         !string.IsNullOrEmpty(text)
-        && text.Length <= User.NameBytesMax
-        && Encoding.UTF8.GetByteCount(text) <= User.NameBytesMax
+        && text.Length <= Security.User.NameBytesMax
+        && Encoding.UTF8.GetByteCount(text) <= Security.User.NameBytesMax
         && !text.Any(char.IsControl);
 }

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// <param name="Count">The entry count.</param>
 /// <param name="Time">The maximum timestamp.</param>
 /// <param name="Producer">The idempotent producer's id, epoch and sequence, or null.</param>
-public readonly record struct BatchSummary(Offset First, int Count, EntryTimestamp Time, ProducerStamp? Producer)
+internal readonly record struct BatchSummary(Offset First, int Count, EntryTimestamp Time, ProducerStamp? Producer)
 {
     /// <summary>
     /// The offset after the batch's last entry. Exceeds <see cref="First"/> plus <see cref="Count"/> if the batch has offset gaps.

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Finds entries by offset in lists of consecutive entries.</summary>
-public static class EntryOrder
+internal static class EntryOrder
 {
     /// <summary>
     /// Returns the index of the first entry at or after offset <paramref name="at"/>, or the entry count if there is none. The offsets in

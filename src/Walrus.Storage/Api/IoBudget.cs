@@ -4,7 +4,7 @@ namespace Walrus.Storage;
 /// Limits all background work on a store's disk to half of the time, so that journal flushes find the disk idle between its steps.
 /// The budget counts time instead of bytes, so it needs no setting for the speed of the disk. Thread-safe.
 /// </summary>
-public sealed class IoBudget
+internal sealed class IoBudget
 {
     /// <summary>A step's delay is at most this multiple of its duration, so that one task cannot starve another.</summary>
     internal const int MaxDelayFactor = 3;

@@ -4,7 +4,7 @@ namespace Walrus.Storage;
 /// The I/O method for journal files. All backends write the same bytes, so a store can be reopened with a different backend. Decision
 /// records 0001 and 0002 in docs/internals/decisions compare the backends.
 /// </summary>
-public enum JournalBackend
+internal enum JournalBackend
 {
     /// <summary>Memory-mapped reads and writes. Fastest when flushes are rare, because writes need no system call.</summary>
     Mapped,

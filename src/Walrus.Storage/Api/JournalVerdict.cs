@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The result of checking a journal file's records: clean, torn or corrupt.</summary>
-public enum JournalVerdict
+internal enum JournalVerdict
 {
     /// <summary>The last record is complete.</summary>
     Clean,

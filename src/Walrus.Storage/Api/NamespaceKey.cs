@@ -7,7 +7,7 @@ namespace Walrus.Storage;
 /// <summary>
 /// Maps a tenant key to its own store directory. Different keys never share a directory, even on case-insensitive file systems.
 /// </summary>
-public static class NamespaceKey
+internal static class NamespaceKey
 {
     /// <summary>
     /// The longest key that can be used unchanged as a directory name. Well below the 255-byte name limit of file systems.

@@ -6,14 +6,14 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage;
 
 /// <summary>Returns true to keep a record when batches are filtered, or to continue when they are scanned.</summary>
-public delegate bool EntryPredicate(in EntryView entry);
+internal delegate bool EntryPredicate(in EntryView entry);
 
 /// <summary>
 /// Removes records from uncompressed batches, for log compaction. The remaining records keep their offsets, timestamps, keys, values and
 /// headers. The batches lose their producer IDs and their transactional attribute, so that small ones can be merged. The input must
 /// therefore hold no records of aborted or open transactions. Not thread-safe.
 /// </summary>
-public sealed class BatchFilter : IDisposable
+internal sealed class BatchFilter : IDisposable
 {
     private readonly BatchJoiner _joiner = new();
     private byte[] _retained = [];

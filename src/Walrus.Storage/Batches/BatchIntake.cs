@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>The reason that <see cref="BatchIntake"/> rejected a batch.</summary>
-public enum IntakeFault
+internal enum IntakeFault
 {
     /// <summary>The batch is valid.</summary>
     None = 0,
@@ -41,7 +41,7 @@ public enum IntakeFault
 }
 
 /// <summary>A topic's validation rules for produced batches.</summary>
-public readonly record struct IntakeRules()
+internal readonly record struct IntakeRules()
 {
     /// <summary>The maximum allowed timestamp. Ignored if <see cref="AppendTime"/> is set.</summary>
     public EntryTimestamp Newest { get; init; } = new(long.MaxValue);
@@ -86,7 +86,7 @@ public readonly record struct IntakeRules()
 /// <param name="Fault">The error, or <see cref="IntakeFault.None"/>.</param>
 /// <param name="Batch">The validated batch, on success.</param>
 /// <param name="Refused">The zero-based indexes of the rejected entries. Empty for batch-level errors.</param>
-public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused)
+internal readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused)
 {
     /// <summary>True if the batch is valid, and an entry has <see cref="IntakeRules.WatchedHeader"/>.</summary>
     public bool HasWatchedHeader { get; init; }
@@ -96,7 +96,7 @@ public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, 
 /// A record batch validator, like Kafka's LogValidator. Checks every entry of a produced batch before it is stored, because a malformed
 /// batch would break readers. Memory use is limited for any input. Thread-safe.
 /// </summary>
-public sealed class BatchIntake : IDisposable
+internal sealed class BatchIntake : IDisposable
 {
     private const short DeleteHorizonBit = 0b100_0000;
 

@@ -10,9 +10,6 @@ namespace Walrus.Storage.Batches;
 internal sealed class CodecPool<T>(Func<T> make) : IDisposable
     where T : IDisposable
 {
-    /// <summary>Maximum idle compression or decompression contexts that each pool keeps for reuse.</summary>
-    public const int ContextsKept = 16;
-
     private readonly ConcurrentQueue<T> _pool = new();
     private volatile bool _isDisposed;
 
@@ -32,7 +29,7 @@ internal sealed class CodecPool<T>(Func<T> make) : IDisposable
 
     private void Trim()
     {
-        while (_pool.Count > (_isDisposed ? 0 : ContextsKept) && _pool.TryDequeue(out T? kept))
+        while (_pool.Count > (_isDisposed ? 0 : Codecs.ContextsKept) && _pool.TryDequeue(out T? kept))
         {
             kept.Dispose();
         }

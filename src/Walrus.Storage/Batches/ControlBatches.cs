@@ -7,7 +7,7 @@ namespace Walrus.Storage;
 /// Encodes Kafka control batches: transaction markers, and placeholders that only occupy an offset
 /// (docs/internals/formats/record-batch.md).
 /// </summary>
-public static class ControlBatches
+internal static class ControlBatches
 {
     private const int KeyBytes = 2 * sizeof(short);
 

@@ -8,7 +8,7 @@ namespace Walrus.Storage;
 /// transaction marker. A batch is decompressed if Walrus may have compressed it, or if a client could not. Holds a pooled buffer until it
 /// is disposed.
 /// </summary>
-public sealed class ServedBatches : IDisposable
+internal sealed class ServedBatches : IDisposable
 {
     private static readonly Codecs Codecs = new();
     private static readonly BatchDecompressor Decompressor = new(Codecs);

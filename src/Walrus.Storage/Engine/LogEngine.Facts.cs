@@ -9,12 +9,12 @@ public sealed partial class LogEngine
     /// The store's ID, which is chosen at random when the store is created and is recorded in all its files. The <c>repair</c> command
     /// gives its output a new ID, so an application can detect that data may be missing.
     /// </summary>
-    public Guid StoreId => _context.Writer.Store.Id;
+    internal Guid StoreId => _context.Writer.Store.Id;
 
     /// <summary>
     /// The store's format level (its on-disk format version). Every Walrus release that supports this level can read the store.
     /// </summary>
-    public FormatLevel Level => _context.Writer.Level;
+    internal FormatLevel Level => _context.Writer.Level;
 
     /// <summary>
     /// Durably upgrades the store's format level (its on-disk format version), unless it is already at that level. The upgrade is
@@ -32,5 +32,5 @@ public sealed partial class LogEngine
     /// <summary>
     /// The maximum batch size in bytes, including overhead: 17 MiB or half a journal file, whichever is less.
     /// </summary>
-    public int BatchBytesMax => Math.Min(BatchLimits.BytesMax, _context.Writer.RecordBytesMax);
+    internal int BatchBytesMax => Math.Min(BatchLimits.BytesMax, _context.Writer.RecordBytesMax);
 }

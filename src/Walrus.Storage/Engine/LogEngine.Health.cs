@@ -6,10 +6,10 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>How long the current flush of the journal has been running, or zero if none is running.</summary>
-    public TimeSpan CurrentFlushDuration => _context.Flusher.RunningTime;
+    internal TimeSpan CurrentFlushDuration => _context.Flusher.RunningTime;
 
     /// <summary>The budget of the engine's background I/O. A host charges its own background reads and writes to it too.</summary>
-    public IoBudget IoBudget => _context.IoBudget;
+    internal IoBudget IoBudget => _context.IoBudget;
 
     /// <summary>
     /// Waits in the write queue like an append, so the duration of the call shows how long writes wait for the disk. Returns the disk
@@ -18,6 +18,6 @@ public sealed partial class LogEngine
     /// <param name="flush">Whether to include a flush in any case.</param>
     /// <param name="cancellationToken">Cancels only the wait.</param>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
-    public ValueTask<DiskSpace?> ProbeDiskAsync(bool flush, CancellationToken cancellationToken = default) =>
+    internal ValueTask<DiskSpace?> ProbeDiskAsync(bool flush, CancellationToken cancellationToken = default) =>
         RunAsync(new DiskProbeCommand(_context.Flusher, _context.Reserve, flush), cancellationToken);
 }

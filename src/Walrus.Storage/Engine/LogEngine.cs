@@ -36,7 +36,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public RecoveryReport Recovery { get; }
 
     /// <summary>The journal I/O backend in use. Differs from <see cref="LogOptions.Backend"/> after a fallback.</summary>
-    public JournalBackend Backend => _context.Ring.Backend.Backend;
+    internal JournalBackend Backend => _context.Ring.Backend.Backend;
 
     /// <summary>Whether the engine is open, failed or closed.</summary>
     public EngineState State => _context.Health.State;
@@ -47,13 +47,13 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>
     /// Completes with the first error when the engine fails. Never completes otherwise. The host application must handle the failure.
     /// </summary>
-    public Task<StorageException> Failed => _context.Health.Failed;
+    internal Task<StorageException> Failed => _context.Health.Failed;
 
     /// <summary>True while appends are rejected for lack of disk space. Clears automatically.</summary>
-    public bool IsDiskFull => _context.Reserve.Rejection is not null;
+    internal bool IsDiskFull => _context.Reserve.Rejection is not null;
 
     /// <summary>Raised when <see cref="IsDiskFull"/> changes. Handlers run on an engine thread and must return quickly.</summary>
-    public event EventHandler? DiskFullChanged
+    internal event EventHandler? DiskFullChanged
     {
         add => _context.Reserve.Changed += value;
         remove => _context.Reserve.Changed -= value;
@@ -63,13 +63,13 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// True while time-based retention is suspended because the system clock may be wrong. This happens if the clock was far ahead of the
     /// newest stored entry when the store was opened.
     /// </summary>
-    public bool DoubtsClock => _context.Times.Clock.IsDoubted;
+    internal bool DoubtsClock => _context.Times.Clock.IsDoubted;
 
     /// <summary>The number of bytes that can be written before the store rejects appends for lack of disk space.</summary>
-    public long SpareBytes => Math.Max(_context.Reserve.SpareBytes, 0);
+    internal long SpareBytes => Math.Max(_context.Reserve.SpareBytes, 0);
 
     /// <summary>The free disk space below which appends are rejected.</summary>
-    public long ReservedBytes => _context.Reserve.Bytes;
+    internal long ReservedBytes => _context.Reserve.Bytes;
 
     /// <summary>A snapshot of the list of all topics, ordered by name.</summary>
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
@@ -78,7 +78,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// Enumerates all topics in no particular order. Unlike <see cref="Topics"/>, it copies no list, which suits very large stores. A topic
     /// that is created or deleted during the enumeration may or may not be included.
     /// </summary>
-    public IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
+    internal IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
 
     /// <summary>Opens and recovers a store, or creates it if it does not exist.</summary>
     /// <exception cref="DirectoryInUseException">Another engine has the store open.</exception>

@@ -4,7 +4,7 @@ namespace Walrus.Storage;
 public sealed partial record LogOptions
 {
     /// <summary>The store directory if <c>WALRUS_DATA_DIR</c> is not set.</summary>
-    public const string DirectoryDefault = "./data";
+    internal const string DirectoryDefault = "./data";
 
     /// <summary>
     /// Creates options from the environment variables <c>WALRUS_DATA_DIR</c> (<see cref="Directory"/>), <c>WALRUS_INSTANCE_KEY</c>

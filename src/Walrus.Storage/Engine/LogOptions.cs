@@ -43,7 +43,7 @@ public sealed partial record LogOptions
     public string? InstanceKey { get; init; }
 
     /// <summary>The store's location: <see cref="Directory"/> with the <see cref="InstanceKey"/> applied.</summary>
-    public string StoreDirectory => NamespaceKey.Directory(Directory, InstanceKey);
+    internal string StoreDirectory => NamespaceKey.Directory(Directory, InstanceKey);
 
     /// <summary>When appends become durable. Default <see cref="FsyncSchedule.SyncEach"/>.</summary>
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
@@ -64,7 +64,7 @@ public sealed partial record LogOptions
     /// The format level (on-disk format version) for a new store, and the upgrade target for an older store. Null means the newest level.
     /// Stores are never downgraded.
     /// </summary>
-    public FormatLevel? Level { get; init; }
+    internal FormatLevel? Level { get; init; }
 
     /// <summary>
     /// Whether opening a store upgrades its on-disk format to <see cref="Level"/>. If false, an older release can still open the store
@@ -81,16 +81,16 @@ public sealed partial record LogOptions
     /// The journal I/O backend, or null to select one automatically. An unavailable backend falls back to another; see
     /// <see cref="LogEngine.Backend"/>.
     /// </summary>
-    public JournalBackend? Backend { get; init; }
+    internal JournalBackend? Backend { get; init; }
 
     /// <summary>Set to false to disable io_uring, regardless of <see cref="Backend"/>.</summary>
-    public bool MayUseIoUring { get; init; } = true;
+    internal bool MayUseIoUring { get; init; } = true;
 
     /// <summary>How often retention limits are checked. Expired entries may remain for up to about this long.</summary>
-    public TimeSpan RetentionInterval { get; init; } = RetentionIntervalDefault;
+    internal TimeSpan RetentionInterval { get; init; } = RetentionIntervalDefault;
 
     /// <summary>The I/O rate limit for merging and rewriting packs (immutable data files) in the background.</summary>
-    public long BackgroundBytesPerSecond { get; init; } = BackgroundBytesPerSecondDefault;
+    internal long BackgroundBytesPerSecond { get; init; } = BackgroundBytesPerSecondDefault;
 
     /// <summary>The thresholds for merging data files and for freeing their deleted ranges by hole punching. Tests lower them.</summary>
     internal Packing.Merging.MergeThresholds Merging { get; init; } = new();

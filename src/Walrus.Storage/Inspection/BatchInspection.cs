@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The location and header of a stored batch.</summary>
-public sealed record BatchInspection
+internal sealed record BatchInspection
 {
     /// <summary>The topic, or null if unknown.</summary>
     public TopicName? Topic { get; init; }

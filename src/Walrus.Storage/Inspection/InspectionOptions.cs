@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Options for inspecting a store offline.</summary>
-public sealed record InspectionOptions
+internal sealed record InspectionOptions
 {
     /// <summary>The store's directory. Nothing in it is changed.</summary>
     public required string Directory { get; init; }

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The inspection result for a journal file.</summary>
-public sealed record JournalFileInspection
+internal sealed record JournalFileInspection
 {
     /// <summary>The file.</summary>
     public required string Path { get; init; }
@@ -61,7 +61,7 @@ public sealed record JournalFileInspection
 }
 
 /// <summary>How a store uses a journal file.</summary>
-public enum JournalFileState
+internal enum JournalFileState
 {
     /// <summary>Part of the active journal.</summary>
     InUse,

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The status of a pack (an immutable data file).</summary>
-public enum PackState
+internal enum PackState
 {
     /// <summary>The journal references the pack.</summary>
     Published,
@@ -17,7 +17,7 @@ public enum PackState
 }
 
 /// <summary>The inspection result for a pack (an immutable data file).</summary>
-public sealed record PackInspection
+internal sealed record PackInspection
 {
     /// <summary>The file.</summary>
     public required string Path { get; init; }
@@ -63,7 +63,7 @@ public sealed record PackInspection
 }
 
 /// <summary>One partition's batches in a pack.</summary>
-public sealed record PackRunInspection
+internal sealed record PackRunInspection
 {
     /// <summary>The topic, or null if unknown.</summary>
     public TopicName? Topic { get; init; }

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The inspection result for a partition.</summary>
-public sealed record PartitionInspection
+internal sealed record PartitionInspection
 {
     /// <summary>The zero-based partition number.</summary>
     public required int Number { get; init; }
@@ -37,4 +37,4 @@ public sealed record PartitionInspection
 /// <summary>A cursor's persisted position.</summary>
 /// <param name="Name">The cursor name.</param>
 /// <param name="Position">The next offset to read.</param>
-public sealed record CursorInspection(CursorName Name, Offset Position);
+internal sealed record CursorInspection(CursorName Name, Offset Position);

@@ -4,7 +4,7 @@ namespace Walrus.Storage;
 /// <param name="Path">The file or directory.</param>
 /// <param name="Position">The first invalid byte, or 0 for a whole file or a missing range.</param>
 /// <param name="Reason">A description of the problem.</param>
-public sealed record StoreDamage(string Path, long Position, string Reason)
+internal sealed record StoreDamage(string Path, long Position, string Reason)
 {
     /// <summary>The affected topic, if known.</summary>
     public TopicName? Topic { get; init; }

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The result of inspecting a store. May be inconsistent if the store is in use.</summary>
-public sealed record StoreInspection
+internal sealed record StoreInspection
 {
     /// <summary>The store's directory.</summary>
     public required string Directory { get; init; }
@@ -47,14 +47,14 @@ public sealed record StoreInspection
 /// <param name="Opens">True if the store would open.</param>
 /// <param name="Refusal">The error that opening would throw, or null.</param>
 /// <param name="Report">The recovery report. Null if opening would fail or the store changed during inspection.</param>
-public sealed record OpeningInspection(bool Opens, string? Refusal, RecoveryReport? Report);
+internal sealed record OpeningInspection(bool Opens, string? Refusal, RecoveryReport? Report);
 
 /// <summary>The inspection result for a topic.</summary>
 /// <param name="Name">The topic name.</param>
 /// <param name="Partitions">The partitions in order.</param>
-public sealed record TopicInspection(TopicName Name, IReadOnlyList<PartitionInspection> Partitions);
+internal sealed record TopicInspection(TopicName Name, IReadOnlyList<PartitionInspection> Partitions);
 
 /// <summary>A durable key-value pair.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Value">The value. Never empty.</param>
-public sealed record ValueInspection(ValueName Name, ReadOnlyMemory<byte> Value);
+internal sealed record ValueInspection(ValueName Name, ReadOnlyMemory<byte> Value);

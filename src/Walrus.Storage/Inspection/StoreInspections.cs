@@ -8,7 +8,7 @@ namespace Walrus.Storage;
 /// Inspects a store's contents and integrity without opening or modifying it. Also works on a store that is in use. Intended for tools and
 /// tests.
 /// </summary>
-public static class StoreInspections
+internal static class StoreInspections
 {
     /// <summary>
     /// Inspects the store. Reads the journal, and also every batch in the archived data files if <see cref="InspectionOptions.Verify"/> is

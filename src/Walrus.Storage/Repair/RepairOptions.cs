@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Selects what stays in a partition that has lost entries in its middle. Any other intact ranges become new topics.</summary>
-public enum RepairKeep
+internal enum RepairKeep
 {
     /// <summary>Every intact entry. Readers skip the lost offsets.</summary>
     All,
@@ -14,7 +14,7 @@ public enum RepairKeep
 }
 
 /// <summary>Options for salvaging a corrupt store.</summary>
-public sealed record RepairOptions
+internal sealed record RepairOptions
 {
     /// <summary>The corrupt store. Opened for reading only and never changed.</summary>
     public required string Directory { get; init; }

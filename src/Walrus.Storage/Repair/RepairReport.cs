@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Reports which data a repair salvaged and which was lost.</summary>
-public sealed record RepairReport
+internal sealed record RepairReport
 {
     /// <summary>The corrupt store.</summary>
     public required string Directory { get; init; }
@@ -40,10 +40,10 @@ public sealed record RepairReport
 /// <param name="Name">The name in the new store.</param>
 /// <param name="IsNameLost">True if the name was generated because the original is unknown.</param>
 /// <param name="Partitions">The result for each partition.</param>
-public sealed record RepairedTopic(TopicName Name, bool IsNameLost, IReadOnlyList<RepairedPartition> Partitions);
+internal sealed record RepairedTopic(TopicName Name, bool IsNameLost, IReadOnlyList<RepairedPartition> Partitions);
 
 /// <summary>The repair result for a partition.</summary>
-public sealed record RepairedPartition
+internal sealed record RepairedPartition
 {
     /// <summary>The zero-based partition number.</summary>
     public required int Number { get; init; }
@@ -69,10 +69,10 @@ public sealed record RepairedPartition
 /// <summary>Entries salvaged into a new single-partition topic.</summary>
 /// <param name="Topic">The new topic.</param>
 /// <param name="Offsets">The original offsets, which are preserved.</param>
-public sealed record SavedRange(TopicName Topic, OffsetRange Offsets);
+internal sealed record SavedRange(TopicName Topic, OffsetRange Offsets);
 
 /// <summary>A cursor that the repair moved.</summary>
 /// <param name="Name">The cursor name.</param>
 /// <param name="From">The old position.</param>
 /// <param name="To">The new position.</param>
-public sealed record MovedCursor(CursorName Name, Offset From, Offset To);
+internal sealed record MovedCursor(CursorName Name, Offset From, Offset To);

@@ -6,7 +6,7 @@ using Walrus.Storage.Repair;
 namespace Walrus.Storage;
 
 /// <summary>Salvages the valid data of a corrupt store into a new store.</summary>
-public static class StoreRepairs
+internal static class StoreRepairs
 {
     /// <summary>
     /// Copies all valid entries to a new store at their original offsets. Blocks until the new store is durable and verified. The source is
@@ -32,4 +32,4 @@ public static class StoreRepairs
 }
 
 /// <summary>A repair failed: the corrupt store is unchanged, and the partly written new one was removed.</summary>
-public sealed class RepairFailedException(string reason) : StorageException(reason);
+internal sealed class RepairFailedException(string reason) : StorageException(reason);

@@ -64,7 +64,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
-    public BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
+    internal BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
     {
         ThrowIfDeleted();
         bool mayBeCompressed = _context.Writer.Level >= StoreLevels.Compression;

@@ -8,7 +8,7 @@ public sealed partial class PartitionLog
 {
     /// <summary>The synchronous version of <see cref="SealSegmentAsync"/>.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
-    public SegmentSpan SealSegment(SegmentNumber expected) => Run(new SealSegmentCommand(this, expected, _context));
+    internal SegmentSpan SealSegment(SegmentNumber expected) => Run(new SealSegmentCommand(this, expected, _context));
 
     /// <summary>The synchronous version of <see cref="TrimAsync"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond the end.</exception>

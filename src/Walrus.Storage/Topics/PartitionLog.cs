@@ -43,20 +43,20 @@ public sealed partial class PartitionLog
     public Offset End => Index.End;
 
     /// <summary>The end offset (exclusive) of flushed entries. Only <see cref="CutAsync"/> lowers it.</summary>
-    public Offset DurableEnd => Index.DurableEnd;
+    internal Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
     /// Whether this partition's appends may use the free disk space that the store reserves for emergencies (a little more than the size of
     /// all journal files). Intended for small records that must be written before space can be freed, such as a cluster's metadata. Not
     /// persisted: it is false whenever the store is opened.
     /// </summary>
-    public bool UsesDiskReserve { get; set; }
+    internal bool UsesDiskReserve { get; set; }
 
     /// <summary>
     /// Whether a queued append that fails, as on a full disk, also fails the same producer's later appends, until that producer retries the
     /// failed sequence number or changes its epoch. Set it before the first append. Not persisted.
     /// </summary>
-    public bool PreventsSequenceGaps
+    internal bool PreventsSequenceGaps
     {
         get => FailedSequences is not null;
         set => FailedSequences = value ? FailedSequences ?? new() : null;
@@ -156,7 +156,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="StoreCorruptException">A batch that had to be read is corrupt.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
-    public Offset FindYounger(TimeSpan age)
+    internal Offset FindYounger(TimeSpan age)
     {
         ThrowIfDeleted();
         StoreClock clock = _context.Times.Clock;
@@ -181,7 +181,7 @@ public sealed partial class PartitionLog
     /// retention. The result may keep about 64 KiB more.
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
-    public Offset FindWithin(long bytes)
+    internal Offset FindWithin(long bytes)
     {
         ThrowIfDeleted();
         return StoredBytes.FirstWithin(Index, bytes);
@@ -192,7 +192,7 @@ public sealed partial class PartitionLog
     /// range. A replica receives the result in <see cref="ReplicaOrigin.Ages"/>. The first range may start before <paramref name="from"/>.
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
-    public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
+    internal IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
     {
         ThrowIfDeleted();
         StoreClock clock = _context.Times.Clock;
@@ -270,7 +270,7 @@ public sealed partial class PartitionLog
     /// is no longer <paramref name="expected"/>, as on a retry. Returns the segment that is open afterwards. The change is durable
     /// according to the fsync schedule.
     /// </summary>
-    public ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default) =>
+    internal ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default) =>
         RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Walrus.Storage;
 /// <remarks>
 /// A batch's checksum excludes its first 21 bytes, which include the base offset and length. The transport must protect those bytes.
 /// </remarks>
-public static class RecordBatches
+internal static class RecordBatches
 {
     /// <summary>Validates one or more batches with ascending offsets. Does not decompress them.</summary>
     /// <param name="batches">The concatenated batches.</param>

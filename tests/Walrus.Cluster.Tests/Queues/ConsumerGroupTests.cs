@@ -274,7 +274,7 @@ public sealed class ConsumerGroupTests
         isLost = false;
         for (int i = 0; i < 5; i++)
         {
-            await Pause(cluster, CoordinatorRuntime.CursorLoadPause);
+            await Pause(cluster, CursorTopic.CursorLoadPause);
             cluster.TellAll();
         }
 

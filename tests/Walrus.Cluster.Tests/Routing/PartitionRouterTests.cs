@@ -164,7 +164,7 @@ public sealed class PartitionRouterTests
     {
         cluster[2].Calls.Fault = _ => LinkFault.Down;
         byte[] large = new byte[FrameLimits.BytesMax];
-        int fitting = (int)(RetryQueues.RouteWaitingBytesMax / (large.Length + AppendRequestCodec.HeaderBytes));
+        int fitting = (int)(RetryQueues<PartitionId>.RouteWaitingBytesMax / (large.Length + AppendRequestCodec.HeaderBytes));
         Task<RoutedAppend>[] waiting =
         [
             .. Enumerable.Range(0, fitting + 1)
@@ -174,7 +174,7 @@ public sealed class PartitionRouterTests
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         refused.Reason.ShouldMention("too many", "waiting");
-        waiting.Length.ShouldBeLessThan(RetryQueues.RouteWaitersMax);
+        waiting.Length.ShouldBeLessThan(RetryQueues<PartitionId>.RouteWaitersMax);
     });
 
     [Fact]

@@ -113,14 +113,15 @@ public sealed class RightTests
             (new DescribeTopicPartitionsRequest([Topic], 1, null).ToMetadata(), [(Operation.Describe, ResourceKind.Topic)]),
     };
 
-    public static TheoryData<RequestKind> TextKinds => [.. Enum.GetValues<RequestKind>()];
+    public static TheoryData<string> TextKinds => [.. Enum.GetNames<RequestKind>()];
 
     public static TheoryData<ApiKey> KafkaKeys => [.. ApiVersionTable.All.Select(range => range.Key)];
 
     [Theory]
     [MemberData(nameof(TextKinds))]
-    public void TextRequest_OfEveryKind_NeedsItsGrants(RequestKind kind)
+    public void TextRequest_OfEveryKind_NeedsItsGrants(string name)
     {
+        RequestKind kind = Enum.Parse<RequestKind>(name);
         RequestRight right = RequestRight.All[kind];
         Request request = new() { Kind = kind, Topic = new TopicName(Topic), Group = new GroupRequest { Group = new CursorName(Group) } };
         string group = kind == RequestKind.Get ? CursorName.Shared.Value : Group;

@@ -65,7 +65,7 @@ public sealed class WindowBoundTests
     [Theory]
     [InlineData(RequestKind.Get)]
     [InlineData(RequestKind.Fetch)]
-    public void Reads_OfUnknownSize_ReserveTheLargestEntryEach(RequestKind kind)
+    internal void Reads_OfUnknownSize_ReserveTheLargestEntryEach(RequestKind kind)
     {
         int fitting = WindowLimits.ReplyBytesInFlightMax / FrameLimits.BytesDefault;
         for (int read = 0; read < fitting; read++)

@@ -20,7 +20,7 @@ public sealed class TopicOrderTests
     [InlineData(RequestKind.Topics, RequestKind.State, false)]
     [InlineData(RequestKind.Put, RequestKind.Invalid, true)]
     [InlineData(RequestKind.Register, RequestKind.Invalid, true)]
-    public void MayStart_BehindAnotherOfTheSameTopic_FollowsTheTable(RequestKind pending, RequestKind next, bool mayStart)
+    internal void MayStart_BehindAnotherOfTheSameTopic_FollowsTheTable(RequestKind pending, RequestKind next, bool mayStart)
     {
         TopicOrder order = new();
         order.Started(Of(pending, "a"));
@@ -35,7 +35,7 @@ public sealed class TopicOrderTests
     [InlineData(RequestKind.Put, RequestKind.Get)]
     [InlineData(RequestKind.Get, RequestKind.Put)]
     [InlineData(RequestKind.Put, RequestKind.Fetch)]
-    public void MayStart_BehindAnotherTopic_DoesNotWait(RequestKind pending, RequestKind next)
+    internal void MayStart_BehindAnotherTopic_DoesNotWait(RequestKind pending, RequestKind next)
     {
         TopicOrder order = new();
         order.Started(Of(pending, "a"));

@@ -115,7 +115,7 @@ public sealed class CommandLineTests
     [InlineData("mapped-reads", JournalBackend.MappedReads)]
     [InlineData("positioned", JournalBackend.Positioned)]
     [InlineData("io-uring", JournalBackend.IoUring)]
-    public void Parse_JournalBackend_IsTakenByName(string name, JournalBackend? expected) =>
+    internal void Parse_JournalBackend_IsTakenByName(string name, JournalBackend? expected) =>
         Run(["--journal-backend", name]).JournalBackend.ShouldBe(expected);
 
     [Theory]

@@ -20,7 +20,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.Positioned, false, true, true, JournalBackend.Positioned)]
     [InlineData(JournalBackend.IoUring, true, true, true, JournalBackend.IoUring)]
     [InlineData(JournalBackend.IoUring, false, true, true, JournalBackend.IoUring)]
-    public void Choose_WhatWorks_IsTakenWithoutAWord(
+    internal void Choose_WhatWorks_IsTakenWithoutAWord(
         JournalBackend? wanted, bool syncsEach, bool mayUseIoUring, bool isLinux, JournalBackend expected) =>
         JournalBackends.Choose(wanted, Schedule(syncsEach), mayUseIoUring, isLinux).ShouldBe(new JournalBackendInUse(expected));
 
@@ -28,7 +28,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.IoUring, false, true, JournalBackend.MappedReads, "io_uring was turned off")]
     [InlineData(JournalBackend.IoUring, true, false, JournalBackend.Positioned, OnlyLinux)]
     [InlineData(JournalBackend.MappedReads, true, false, JournalBackend.Positioned, OnlyLinux)]
-    public void Choose_WhatDoesNotWork_IsReplacedAndTold(
+    internal void Choose_WhatDoesNotWork_IsReplacedAndTold(
         JournalBackend wanted, bool mayUseIoUring, bool isLinux, JournalBackend expected, string because) =>
         JournalBackends.Choose(wanted, FsyncSchedule.SyncEach, mayUseIoUring, isLinux)
             .ShouldBe(new JournalBackendInUse(expected, wanted, because));
@@ -37,7 +37,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.Mapped)]
     [InlineData(JournalBackend.MappedReads)]
     [InlineData(JournalBackend.IoUring)]
-    public void OnNetwork_WhatMaps_IsReplaced(JournalBackend backend) => JournalBackends.OnNetwork(new JournalBackendInUse(backend))
+    internal void OnNetwork_WhatMaps_IsReplaced(JournalBackend backend) => JournalBackends.OnNetwork(new JournalBackendInUse(backend))
         .ShouldBe(new JournalBackendInUse(JournalBackend.Positioned, backend, "memory mapping is unsafe on a network volume"));
 
     [Fact]
@@ -65,7 +65,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.Mapped)]
     [InlineData(JournalBackend.MappedReads)]
     [InlineData(JournalBackend.IoUring)]
-    public void Open_FileSystemWithoutMappings_IsReadByPosition(JournalBackend backend)
+    internal void Open_FileSystemWithoutMappings_IsReadByPosition(JournalBackend backend)
     {
         const string Unmappable = "/sys/kernel/mm/transparent_hugepage/enabled";
         Skip.IfNot(
@@ -106,7 +106,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.Mapped)]
     [InlineData(JournalBackend.Positioned)]
     [InlineData(JournalBackend.IoUring)]
-    public async Task Engine_StoreOfAnotherBackend_OpensWithThisOne(JournalBackend? backend)
+    internal async Task Engine_StoreOfAnotherBackend_OpensWithThisOne(JournalBackend? backend)
     {
         using TempDirectory directory = new();
         LogOptions options = new()

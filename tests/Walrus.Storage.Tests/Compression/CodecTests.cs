@@ -139,8 +139,8 @@ public sealed class CodecTests : IDisposable
         high.ShouldBeGreaterThan(low);
         Parallel.For(
             0,
-            2 * CodecPool.ContextsKept,
-            new ParallelOptions { MaxDegreeOfParallelism = 2 * CodecPool.ContextsKept },
+            2 * Codecs.ContextsKept,
+            new ParallelOptions { MaxDegreeOfParallelism = 2 * Codecs.ContextsKept },
             thread =>
             {
                 byte[] plain = Enumerable.Range(0, 20_000).Select(i => (byte)(i / (thread + 3))).ToArray();

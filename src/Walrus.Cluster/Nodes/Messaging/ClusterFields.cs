@@ -28,7 +28,7 @@ internal static class ClusterFields
     }
 
     /// <summary>Reads a 64-bit value from 0 to <see cref="Offset.NumberMax"/>.</summary>
-    public static long Number(this ref SpanReader reader) => reader.Natural(Offset.NumberMax);
+    public static long Number(this ref SpanReader reader) => reader.Natural(Walrus.Offset.NumberMax);
 
     /// <summary>Reads a 64-bit value from 0 to <paramref name="max"/>.</summary>
     public static long Natural(this ref SpanReader reader, long max = long.MaxValue)

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Cluster.Replication;
 using Walrus.Storage;
-using Walrus.Storage.Packs;
 
 namespace Walrus.Cluster;
 
@@ -10,7 +9,7 @@ namespace Walrus.Cluster;
 public sealed record SegmentHostOptions
 {
     /// <summary>Reading less takes no less time, because that is the stride of a pack's index.</summary>
-    internal const int CheckpointGrowthDefault = PackIndexItem.StrideBytes;
+    internal const int CheckpointGrowthDefault = 64 * 1024;
 
     /// <summary>The engine's fsync policy, which defines when this node acknowledges a record as durable.</summary>
     public required FsyncSchedule Fsync { get; init; }

@@ -2,7 +2,6 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Walrus.Peers;
 using Walrus.Storage;
-using Walrus.Storage.Journal;
 
 namespace Walrus.Cluster;
 
@@ -16,6 +15,8 @@ namespace Walrus.Cluster;
 /// </remarks>
 internal sealed class PartitionRouter : IAsyncDisposable
 {
+    private const int PooledTasksMax = 4_096;
+
     private readonly IClusterView _view;
     private readonly IPartitionAppender _appender;
     private readonly RoutingLog _log;
@@ -25,7 +26,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly AppendRuns _runs;
     private readonly PartitionWatcher _watcher;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends =
-        new(static (outcome, _) => RoutedAppend.Of(outcome), AppendRequest.PooledRequestsMax);
+        new(static (outcome, _) => RoutedAppend.Of(outcome), PooledTasksMax);
 
     /// <summary>Creates the router. <paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(

@@ -6,8 +6,8 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed class TooManyValuesException(ValueName name)
     : StorageException(
-        $"Cannot store value '{name}': the store already has the maximum of {LogEngine.ValuesMax} key-value pairs, or its metadata checkpoint "
-            + $"is full. Remove values, or use larger journal files.")
+        $"Cannot store value '{name}': the store already has the maximum of {LogEngine.ValuesMax} key-value pairs, or its metadata "
+            + "checkpoint is full. Remove values, or use larger journal files.")
 {
     /// <summary>The name of the rejected value.</summary>
     public ValueName Name { get; } = name;

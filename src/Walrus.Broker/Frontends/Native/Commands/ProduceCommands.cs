@@ -7,14 +7,15 @@ using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Protocol;
-using Walrus.Storage.Journal;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>The commands that append records, and PRODUCER, which allocates a producer ID.</summary>
 internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
 {
-    private readonly TaskMap<RoutedAppend, TopicName, Reply> _putReplies = new(EncodePut, AppendRequest.PooledRequestsMax);
+    private const int PooledTasksMax = 4_096;
+
+    private readonly TaskMap<RoutedAppend, TopicName, Reply> _putReplies = new(EncodePut, PooledTasksMax);
 
     public IEnumerable<RequestKind> Kinds =>
         [RequestKind.Put, RequestKind.Produce, RequestKind.Append, RequestKind.AppendAt, RequestKind.Producer];
