@@ -21,9 +21,6 @@ internal sealed class NodeReporter(
     Lazy<BrokerServices> services,
     TimeProvider time)
 {
-    /// <summary>Timeout of a node statistics request, after which cached statistics are used.</summary>
-    public static readonly TimeSpan FiguresPatience = TimeSpan.FromMilliseconds(500);
-
     /// <summary>Keeps a report within a peer frame.</summary>
     private const int MetricsCharsMax = 4 * 1024 * 1024;
 
@@ -69,7 +66,8 @@ internal sealed class NodeReporter(
 
     private async Task<NodeReportDocument> ReportAsync(ReportScope scope)
     {
-        await backlogs.RefreshAsync().WaitAsync(FiguresPatience / 2, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await backlogs.RefreshAsync().WaitAsync(NodeStatsService.FiguresPatience / 2, time).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing);
         ClusterMetadata state = Node.View.State;
         string name = $"node {options.NodeId} ({state.FindNode(options.NodeId)?.Name})";
         NodeReportDocument report = new(

@@ -305,7 +305,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         }
     }
 
-    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="CursorRequestQueue.IdleMax"/>.</summary>
+    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="CoordinatorLimits.IdleMax"/>.</summary>
     public void Sweep()
     {
         lock (_gate)

@@ -70,7 +70,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
                 Reconcile(state, owned, known.Partitions[owned.Partition.Number.Value], effects);
             }
 
-            if (context.Time.GetElapsedTime(_sweptAt) >= CursorRequestQueue.IdleMax)
+            if (context.Time.GetElapsedTime(_sweptAt) >= CoordinatorLimits.IdleMax)
             {
                 _sweptAt = context.Time.GetTimestamp();
                 effects.AddRange(Serving.Select(owner => (Action)owner.Sweep));
@@ -224,7 +224,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
             bool isAnswered = await context.Time.WithinAsync(
-                CursorTopic.CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+                CoordinatorLimits.CursorTrimMax, async bound =>
+                    outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
             problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
@@ -251,7 +252,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
     }
 
     private long RetryAt() =>
-        context.Time.GetTimestamp() + (long)(CursorTopic.CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
+        context.Time.GetTimestamp() + (long)(CoordinatorLimits.CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
 
     private void Run(Task task)
     {

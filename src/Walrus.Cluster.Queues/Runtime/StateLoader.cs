@@ -73,9 +73,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
 
             // Send a large record only after the earlier appends have finished. While a new segment's log is still being created, its
             // leader buffers only a limited number of bytes.
-            bool isLarge = record.Length > OpeningQueue.ReplicationOpeningBytesMax / CursorTopic.CursorSnapshotPiecesInFlight;
+            bool isLarge = record.Length > OpeningQueue.ReplicationOpeningBytesMax / CoordinatorLimits.CursorSnapshotPiecesInFlight;
             bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
-            await DrainToAsync(couldHideGap || isLarge ? 0 : CursorTopic.CursorSnapshotPiecesInFlight - 1);
+            await DrainToAsync(couldHideGap || isLarge ? 0 : CoordinatorLimits.CursorSnapshotPiecesInFlight - 1);
             segment.Snapshot = (segment.Snapshot.Entries + 1, segment.Snapshot.Bytes + record.Length + RecordOverheadBytes);
             appends.Enqueue(segment.AppendAsync(record).AsTask());
         }

@@ -6,15 +6,6 @@ namespace Walrus.Cluster;
 /// <summary>The internal topic that stores the positions of cursors and native groups.</summary>
 public static class CursorTopic
 {
-    /// <summary>Maximum records of a snapshot of consumer positions that a coordinator appends concurrently.</summary>
-    public const int CursorSnapshotPiecesInFlight = 8;
-
-    /// <summary>Backoff after a failure to load or trim the internal topic that stores consumer positions.</summary>
-    public static readonly TimeSpan CursorLoadPause = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Timeout of the Raft proposal that deletes old records of the internal topic that stores consumer positions.</summary>
-    public static readonly TimeSpan CursorTrimMax = TimeSpan.FromSeconds(10);
-
     /// <summary>
     /// Maximum entries per segment of the internal topic that stores consumer positions. Limits a new coordinator's load time to about a
     /// second.

@@ -37,7 +37,7 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
     {
         try
         {
-            await loop.RunAsync(iteration, ClusterTimeouts.FailoverLookPause, cancellationToken).ReportingDefectsAsync(
+            await loop.RunAsync(iteration, TriggeredLoop.FailoverLookPause, cancellationToken).ReportingDefectsAsync(
                 died, cancellationToken);
         }
         finally

@@ -5,6 +5,9 @@ namespace Walrus.Cluster;
 /// <summary>A loop that runs periodically and on demand. Triggers during an iteration coalesce into one.</summary>
 internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
 {
+    /// <summary>Minimum interval between failover scans of all partitions.</summary>
+    public static readonly TimeSpan FailoverLookPause = TimeSpan.FromMilliseconds(20);
+
     private readonly Channel<bool> _triggers =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 

@@ -34,7 +34,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Retry_OfAMisspeltGroup_NamesTheGroup() =>
         (await WalrusCli.FailAsync("groups", "retry", Topic, "wrokers", "--addr", _broker.Address))
-            .ShouldMention("no dead-letter topic", "group wrokers");
+            .ShouldMention("group wrokers", "no dead-letter topic");
 
     [Fact]
     public async Task Retry_OfADeletedGroup_Republishes()
@@ -181,12 +181,15 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Retry_FromATopicWithKafkasLetters_Fails()
+    public async Task Retry_FromATopicWithKafkasLetters_Republishes()
     {
+        await Client.AddAsync("job");
         await Client.CreateTopicAsync("mirrored");
         await Client.PutAsync("mirrored", KafkaLetter("job"));
 
-        (await WalrusCli.FailAsync([.. Retry, "--from", "mirrored"])).ShouldMention("were skipped", "omit --from");
+        await WalrusCli.RunAsync([.. Retry, "--from", "mirrored"]);
+
+        (await ValuesAsync()).ShouldBe(["job", "job"]);
     }
 
     [Theory]

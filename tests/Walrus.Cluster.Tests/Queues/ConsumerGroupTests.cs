@@ -274,7 +274,7 @@ public sealed class ConsumerGroupTests
         isLost = false;
         for (int i = 0; i < 5; i++)
         {
-            await Pause(cluster, CursorTopic.CursorLoadPause);
+            await Pause(cluster, CoordinatorLimits.CursorLoadPause);
             cluster.TellAll();
         }
 

@@ -155,7 +155,7 @@ public sealed class GroupBoundTests
             ownership,
             new QueueRpcRequest(QueueVerb.Receive, new QueueKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility }))
                 .Deliveries.Length.ShouldBe(2);
-        cluster.Time.Advance(CursorRequestQueue.IdleMax);
+        cluster.Time.Advance(CoordinatorLimits.IdleMax);
         ownership.Sweep();
         parts.Groups.Room.ShouldBe(StateBudgets.GroupsInFlightMax - 2);
 
@@ -284,7 +284,7 @@ public sealed class GroupBoundTests
         cluster.Create("wide", 1, 1, 1);
         TopicId wide = new(3);
         FakeReader reader = cluster[1].Reader;
-        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(ClusterTimeouts.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         reader.Fails = partition => partition.Topic == wide && partition.Number.Value < 2;
         long began = cluster.Time.GetTimestamp();
         for (byte value = 1; value < 9; value++)

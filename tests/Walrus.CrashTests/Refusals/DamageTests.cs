@@ -25,7 +25,7 @@ public sealed class DamageTests
 
         ServerErrorException refused =
             await Should.ThrowAsync<ServerErrorException>(async () => await client.FetchAsync(DamagedStore.Topic, 1, Damaged));
-        refused.Message.ShouldMention(store.Settings.DataDirectory, "corrupt at byte", $"offset {Damaged}", "topic __seg.");
+        refused.Message.ShouldMention(store.Settings.DataDirectory, "corrupt at byte", "topic __seg.", $"offset {Damaged}");
         await CheckIntactAsync(client, Damaged);
     }
 
@@ -100,17 +100,16 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public async Task Start_DeletedPack_OneLineNamesIt()
+    public async Task Start_DeletedPackWhoseJournalFileIsLeft_RebuildsIt()
     {
         using DamagedStore store = await DamagedStore.PackedAsync();
         string path = store.Find("packs", DamagedStore.Payload(Damaged)).Path;
         File.Delete(path);
-        File.Delete(store.Find("journal", DamagedStore.Payload(Damaged)).Path); // Until it is recycled, it could replace the pack.
 
-        string line = await Refusal.OfAsync(store.Settings);
+        await using NodeProcess node = await NodeProcess.StartAsync(store.Settings);
 
-        line.ShouldContain(path);
-        line.ShouldContain("corrupt");
+        await using WalrusClient client = node.Connect();
+        await CheckIntactAsync(client, DamagedStore.Entries);
     }
 
     [Fact]

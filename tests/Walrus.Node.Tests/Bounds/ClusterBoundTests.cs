@@ -15,11 +15,11 @@ public sealed class ClusterBoundTests
     public void Waits_OfARequest_EndBeforeItsClientGivesUp()
     {
         ClusterTimeouts.RouteWaitMax.ShouldBeLessThan(ClientPatience);
-        PartitionReader.ReadWaitMax.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax, "or nobody would hear why");
+        ClusterTimeouts.ReadWaitMax.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax, "or nobody would hear why");
         RolloverMonitor.DrainMax.ShouldBeLessThan(
             ClusterTimeouts.RouteWaitMax, "a rollover that is called off must leave time for the appends that waited for it");
         MetadataLease.TopicLookupMax.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax);
-        ClusterTimeouts.ReadPause.ShouldBeLessThan(PartitionReader.ReadWaitMax / 10);
+        ClusterTimeouts.ReadPause.ShouldBeLessThan(ClusterTimeouts.ReadWaitMax / 10);
         (ClusterTimeouts.EndWaitMax + TimeSpan.FromSeconds(1)).ShouldBeLessThanOrEqualTo(
             new WalrusProducerOptions().RequestTimeout, "a producer asks which partitions there are, and needs no end");
         RolloverMonitor.RetryPause.ShouldBeLessThan(RolloverMonitor.DrainMax / 10);

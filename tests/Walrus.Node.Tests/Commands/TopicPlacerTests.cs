@@ -20,12 +20,12 @@ public sealed class TopicPlacerTests
     {
         _view.Live = 1;
         Task<ImmutableArray<SegmentAssignment>?> placing = _placer.BeginAsync(1).AsTask();
-        _time.Advance(TopicPlacer.PlacementPause);
+        _time.Advance(ClusterTimeouts.PlacementPause);
         await _time.WaitForArmedAsync(1);
         placing.IsCompleted.ShouldBeFalse("one copy is not what the topic wants");
 
         _view.Live = 2;
-        _time.Advance(TopicPlacer.PlacementPause);
+        _time.Advance(ClusterTimeouts.PlacementPause);
 
         (await placing).ShouldNotBeNull()[0].Replicas.Count.ShouldBe(2);
     }
@@ -35,11 +35,11 @@ public sealed class TopicPlacerTests
     {
         _view.Live = 1;
         Task<ImmutableArray<SegmentAssignment>?> placing = _placer.BeginAsync(1).AsTask();
-        for (TimeSpan waited = TimeSpan.Zero; waited < TopicPlacer.PlacementWaitMax; waited += TopicPlacer.PlacementPause)
+        for (TimeSpan waited = TimeSpan.Zero; waited < TopicPlacer.PlacementWaitMax; waited += ClusterTimeouts.PlacementPause)
         {
             await _time.WaitForArmedAsync(1);
             placing.IsCompleted.ShouldBeFalse($"after {waited}");
-            _time.Advance(TopicPlacer.PlacementPause);
+            _time.Advance(ClusterTimeouts.PlacementPause);
         }
 
         (await placing).ShouldBeNull();

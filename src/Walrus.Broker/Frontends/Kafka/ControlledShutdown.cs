@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Walrus.Broker.Security;
-using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -80,7 +79,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
 
             for (long handed = time.GetTimestamp(); HasMembers && time.GetElapsedTime(handed) < HandOverPause;)
             {
-                await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
+                await Task.Delay(ClusterTimeouts.PlacementPause, time, CancellationToken.None);
             }
         }
     }

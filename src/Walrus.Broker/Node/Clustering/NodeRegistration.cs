@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Identity;
 using Walrus.Broker.Security;
-using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Security;
 
@@ -153,7 +152,7 @@ internal sealed partial class NodeRegistration(
                 return;
             }
 
-            await Task.Delay(TopicPlacer.PlacementPause, context.Time, cancellationToken);
+            await Task.Delay(ClusterTimeouts.PlacementPause, context.Time, cancellationToken);
         }
     }
 

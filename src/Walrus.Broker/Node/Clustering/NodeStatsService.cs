@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Configuration;
-using Walrus.Broker.Hosting;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
@@ -22,6 +21,9 @@ internal enum ReportScope : byte
 /// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Never waits for the disk, which may hang.</summary>
 internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimeProvider time) : IPeerRequestHandler
 {
+    /// <summary>Timeout of a node statistics request, after which cached statistics are used.</summary>
+    public static readonly TimeSpan FiguresPatience = TimeSpan.FromMilliseconds(500);
+
     /// <summary>A full report has megabytes of metrics in one string.</summary>
     public static readonly JsonTypeInfo<NodeReportDocument> ReportJson =
         SegmentedStringConverter.Apply(NodeReportJson.Default.NodeReportDocument);
@@ -51,12 +53,12 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
 
     /// <summary>Queries a node's statistics. Returns null on timeout, or if the node's version does not support the request.</summary>
     public async Task<NodeStats?> AskAsync(NodeId node) =>
-        node == view.Own.Node ? Own() : await QueryAsync(node, Kind, [], NodeReporter.FiguresPatience, NodeStatsJson.Default.NodeStats);
+        node == view.Own.Node ? Own() : await QueryAsync(node, Kind, [], FiguresPatience, NodeStatsJson.Default.NodeStats);
 
     /// <summary>Queries a node's report. Returns null like <see cref="AskAsync"/>.</summary>
     public async Task<NodeReportDocument?> ReportAsync(NodeId node, ReportScope scope)
     {
-        TimeSpan timeout = scope == ReportScope.Full ? FullReportTimeout : NodeReporter.FiguresPatience;
+        TimeSpan timeout = scope == ReportScope.Full ? FullReportTimeout : FiguresPatience;
         return node != view.Own.Node ? await QueryAsync(node, ReportKind, [(byte)scope], timeout, NodeReportJson.Default.NodeReportDocument)
             : Report is { } report ? await report(scope)
             : null;

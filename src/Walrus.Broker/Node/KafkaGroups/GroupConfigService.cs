@@ -1,6 +1,5 @@
 using System.Buffers;
 using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
@@ -73,7 +72,7 @@ internal sealed class GroupConfigService(
                 return result;
             }
 
-            await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.PlacementPause, time, CancellationToken.None);
         }
 
         return new GroupConfigResult(KafkaError.RequestTimedOut);

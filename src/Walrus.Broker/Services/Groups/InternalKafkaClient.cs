@@ -24,7 +24,7 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
                 return error == KafkaError.None ? value! : errorOf(error);
             }
 
-            await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.PlacementPause, time, CancellationToken.None);
         }
 
         return BrokerError.Unavailable($"no coordinator responded for {subject}; retry later");

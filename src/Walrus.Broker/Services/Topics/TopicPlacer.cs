@@ -9,9 +9,6 @@ namespace Walrus.Broker.Services;
 /// </summary>
 internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
 {
-    /// <summary>Poll interval while a new topic waits for enough live nodes.</summary>
-    public static readonly TimeSpan PlacementPause = TimeSpan.FromMilliseconds(50);
-
     /// <summary>How long topic creation waits for enough live nodes before it fails.</summary>
     public static readonly TimeSpan PlacementWaitMax = TimeSpan.FromSeconds(5);
 
@@ -47,7 +44,7 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
                 return null;
             }
 
-            await Task.Delay(PlacementPause, time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.PlacementPause, time, CancellationToken.None);
         }
     }
 

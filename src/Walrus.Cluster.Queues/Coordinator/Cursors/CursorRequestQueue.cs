@@ -6,9 +6,6 @@ internal sealed class CursorRequestQueue(TimeProvider time)
     /// <summary>Maximum queued requests per cursor.</summary>
     public const int TurnsMax = 16_384;
 
-    /// <summary>Idle time after which a cursor's prefetched entries are discarded.</summary>
-    public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(5);
-
     private readonly Lock _gate = new();
     private readonly Queue<QueuedCursorRequest> _waiting = [];
     private long _touchedAt = time.GetTimestamp();
@@ -75,12 +72,12 @@ internal sealed class CursorRequestQueue(TimeProvider time)
     /// <summary>Dequeues a seek or position request. Returns null if it was cancelled.</summary>
     public QueuedCursorRequest? TakeOther() => Take(1, isNext: false) is [QueuedCursorRequest turn] ? turn : null;
 
-    /// <summary>Closes the queue if it has been idle for <see cref="IdleMax"/>.</summary>
+    /// <summary>Closes the queue if it has been idle for <see cref="CoordinatorLimits.IdleMax"/>.</summary>
     public bool TryCloseIdle()
     {
         lock (_gate)
         {
-            _isClosed |= !_isServed && Answered.IsCompleted && time.GetElapsedTime(_touchedAt) >= IdleMax;
+            _isClosed |= !_isServed && Answered.IsCompleted && time.GetElapsedTime(_touchedAt) >= CoordinatorLimits.IdleMax;
             return _isClosed;
         }
     }

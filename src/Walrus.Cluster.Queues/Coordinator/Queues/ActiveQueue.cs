@@ -131,7 +131,7 @@ internal sealed class ActiveQueue
             }
 
             TimeSpan idle = _queue.Now - _touchedAt;
-            if (_isServed || idle < CursorRequestQueue.IdleMax)
+            if (_isServed || idle < CoordinatorLimits.IdleMax)
             {
                 return false;
             }

@@ -36,7 +36,7 @@ internal sealed class ClusterRetention(
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
-        .RunAsync(LookAsync, ClusterTimeouts.FailoverLookPause, cancellationToken)
+        .RunAsync(LookAsync, TriggeredLoop.FailoverLookPause, cancellationToken)
         .ReportingDefectsAsync(defect => _log.Died("Retention", defect), cancellationToken);
 
     /// <summary>Returns the log start offsets that <paramref name="bounds"/> would leave, or null if a replica did not respond.</summary>

@@ -9,6 +9,12 @@ namespace Walrus.Cluster;
 /// <param name="Failure">How long a peer may be silent before it counts as unreachable.</param>
 public sealed record ClusterTimeouts(TimeSpan Failure)
 {
+    /// <summary>How long a read waits for a leaderless segment to fail over.</summary>
+    public static readonly TimeSpan ReadWaitMax = TimeSpan.FromSeconds(6);
+
+    /// <summary>Poll interval while a new topic waits for enough live nodes.</summary>
+    public static readonly TimeSpan PlacementPause = TimeSpan.FromMilliseconds(50);
+
     /// <summary>
     /// How long a peer may send nothing before it is disconnected and loses its segment leaderships. Time during which this node's own
     /// process was paused does not count.
@@ -58,9 +64,6 @@ public sealed record ClusterTimeouts(TimeSpan Failure)
 
     /// <summary>How long a leader may be disconnected before its segments fail over.</summary>
     public static readonly TimeSpan LeaderSilenceMax = TimeSpan.FromSeconds(1);
-
-    /// <summary>Minimum interval between failover scans of all partitions.</summary>
-    public static readonly TimeSpan FailoverLookPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
     /// How long a node copies a segment replica for one request. If the copy is unfinished by then, the node responds with its progress.

@@ -58,7 +58,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
 
     /// <summary>Broadcasts the local disk status until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        _loop.RunAsync(TellAsync, ClusterTimeouts.FailoverLookPause, cancellationToken);
+        _loop.RunAsync(TellAsync, TriggeredLoop.FailoverLookPause, cancellationToken);
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)

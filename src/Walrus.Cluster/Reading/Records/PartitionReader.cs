@@ -12,9 +12,6 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     /// <summary>Read size when a coordinator loads cursors.</summary>
     public const int CursorLoadReadBytes = 1024 * 1024;
 
-    /// <summary>How long a read waits for a leaderless segment to fail over.</summary>
-    public static readonly TimeSpan ReadWaitMax = TimeSpan.FromSeconds(6);
-
     public const string StaleMetadata = "this node cannot reach the metadata leader, which reads of a compacted topic require";
 
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
@@ -219,7 +216,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), metadata);
             if (read.Status != PartitionReadStatus.Unavailable
                 || (!hasMoved && segment.IsSealed)
-                || time.GetElapsedTime(began) >= ReadWaitMax)
+                || time.GetElapsedTime(began) >= ClusterTimeouts.ReadWaitMax)
             {
                 return read with { Newest = metadata.Last.Number };
             }

@@ -51,7 +51,7 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
 
         SegmentChunk? read = null;
         _ = await time.WithinAsync(
-            PartitionReader.ReadWaitMax, async token => read = await ReadAsync(source, request, token), cancellationToken);
+            ClusterTimeouts.ReadWaitMax, async token => read = await ReadAsync(source, request, token), cancellationToken);
         return read ?? Failure($"{NameOf(source)} is still being downloaded");
     }
 
@@ -65,7 +65,7 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         if (Find(segment) is { } source)
         {
             _ = await time.WithinAsync(
-                PartitionReader.ReadWaitMax, async token =>
+                ClusterTimeouts.ReadWaitMax, async token =>
                     search = await FindTimeAsync(source, from, timestamp, token), cancellationToken);
         }
 

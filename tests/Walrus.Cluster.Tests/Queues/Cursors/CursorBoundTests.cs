@@ -125,7 +125,7 @@ public sealed class CursorBoundTests
         cluster.TellAll();
         await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time);
         cluster[2].Reader.BytesMax.ShouldBe(PartitionReader.CursorLoadReadBytes);
-        cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(CursorTopic.CursorSnapshotPiecesInFlight);
+        cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(CoordinatorLimits.CursorSnapshotPiecesInFlight);
         acknowledged.SetResult();
         CursorRpcResponse place =
             await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
@@ -141,11 +141,11 @@ public sealed class CursorBoundTests
         cluster.TellAll();
         (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         cluster.TellAll();
-        await Task.Delay(CursorTopic.CursorTrimMax, cluster.Time);
+        await Task.Delay(CoordinatorLimits.CursorTrimMax, cluster.Time);
         cluster.TellAll();
         proposer.Proposed.Count.ShouldBe(1);
         proposer.Hangs = false;
-        await Task.Delay(CursorTopic.CursorLoadPause, cluster.Time);
+        await Task.Delay(CoordinatorLimits.CursorLoadPause, cluster.Time);
         cluster.TellAll();
         proposer.Proposed.Count.ShouldBe(2);
         cluster.Scene.Chain(2).First.Number.ShouldBe(Segment(2));

@@ -57,7 +57,7 @@ public sealed class CursorTakeoverTests
         cluster[2].Proposer.Proposed.ShouldBe([new TrimSegments(Moves, Segment(1))]);
         cluster.Scene.Chain(2).First.Number.ShouldBe(Segment(1));
         cluster[2].Proposer.Fails = false;
-        await Pause(cluster, CursorTopic.CursorLoadPause);
+        await Pause(cluster, CoordinatorLimits.CursorLoadPause);
         cluster[2].Learn(cluster.Scene.State);
         cluster.Scene.Chain(2).First.Number.ShouldBe(Segment(2), "proposed again after a pause");
         cluster.TellAll();
@@ -110,7 +110,7 @@ public sealed class CursorTakeoverTests
         (await Next(cluster[3])).Status.ShouldBe(CursorStatus.Unavailable, "all of its copies are lost, or will come back");
         cluster.Scene.Does(new TrimSegments(Moves, Segment(1)));
         cluster.TellAll();
-        await Pause(cluster, CursorTopic.CursorLoadPause);
+        await Pause(cluster, CoordinatorLimits.CursorLoadPause);
         cluster.TellAll();
         await Expect(cluster, 1, 2);
     });
@@ -147,7 +147,7 @@ public sealed class CursorTakeoverTests
         cluster[2].Appender.LosesAnswer = _ => ++appends == 2;
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        await Pause(cluster, CursorTopic.CursorLoadPause);
+        await Pause(cluster, CoordinatorLimits.CursorLoadPause);
         cluster[2].Learn(cluster.Scene.State);
         await Expect(cluster, 2, 3);
         FirstRecords(cluster, 2).Take(6)
@@ -173,7 +173,7 @@ public sealed class CursorTakeoverTests
 
         cluster[1].Learn(cluster.Scene.State);
         Task<CursorRpcResponse> next = Next(cluster[2]);
-        await Pause(cluster, CursorTopic.CursorLoadPause);
+        await Pause(cluster, CoordinatorLimits.CursorLoadPause);
         cluster[1].Learn(cluster.Scene.State);
         (await next).Entry!.Value.ToArray().ShouldBe([expected]);
     });
@@ -235,7 +235,7 @@ public sealed class CursorTakeoverTests
         cluster[1].View.Learn(cluster.Scene.State);
         (await Next(cluster[1])).Status.ShouldBe(CursorStatus.Unknown);
         cluster.TellAll();
-        await Pause(cluster, CursorTopic.CursorLoadPause);
+        await Pause(cluster, CoordinatorLimits.CursorLoadPause);
         cluster.TellAll();
         (await cluster[3].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position
             .ShouldBe(new Offset(2), "the stray move says nothing");

@@ -318,7 +318,7 @@ public sealed class SharedCursorTests
         int reads = cluster[1].Reader.Reads;
         for (int i = 0; i < 3; i++)
         {
-            await Pause(cluster, CursorRequestQueue.IdleMax);
+            await Pause(cluster, CoordinatorLimits.IdleMax);
             cluster[1].Host.Reconcile(cluster.Scene.State);
         }
 
@@ -336,7 +336,7 @@ public sealed class SharedCursorTests
         cluster.Create("wide", 1, 1, 1);
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
         FakeReader reader = cluster[1].Reader;
-        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(ClusterTimeouts.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         reader.Fails = partition => partition == wide.PartitionId(0);
         cluster.Put(wide.PartitionId(0), 1);
         cluster.Put(wide.PartitionId(2), 2);
@@ -389,7 +389,7 @@ public sealed class SharedCursorTests
             : Task.CompletedTask;
         (await Any()).Status.ShouldBe(CursorStatus.Empty);
         reader.BeforeOf = partition =>
-            partition == wide.PartitionId(0) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+            partition == wide.PartitionId(0) ? Task.Delay(ClusterTimeouts.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         cluster.Put(wide.PartitionId(1), 1);
         long began = cluster.Time.GetTimestamp();
 

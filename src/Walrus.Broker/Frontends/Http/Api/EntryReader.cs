@@ -1,6 +1,6 @@
 using System.Globalization;
 using Walrus.Broker.Frontends.Http.Monitoring;
-using Walrus.Broker.Hosting;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Schemas;
@@ -185,7 +185,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
     private async Task<Offset?> QueryLeaderAsync(
         Func<PartitionId, CancellationToken, ValueTask<Offset?>> query, PartitionId partition, CancellationToken left)
     {
-        using CancellationTokenSource timeout = new(NodeReporter.FiguresPatience, time);
+        using CancellationTokenSource timeout = new(NodeStatsService.FiguresPatience, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, left);
         try
         {

@@ -26,7 +26,7 @@ internal static class JoiningNodes
         while (IsAwaited(context.View.State) && context.Time.GetElapsedTime(began) < TopicPlacer.PlacementWaitMax
             && !stopWaiting.IsCancellationRequested)
         {
-            await Task.Delay(TopicPlacer.PlacementPause, context.Time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.PlacementPause, context.Time, CancellationToken.None);
         }
 
         bool IsAwaited(ClusterMetadata state) => state.Nodes.Values.Any(node =>
