@@ -13,7 +13,7 @@ namespace Walrus.Client;
 /// <remarks>
 /// <para>After an <see cref="OutcomeUnknownException"/>, or a timeout with <see cref="RequestTimeoutException.IsOutcomeUnknown"/>, the
 /// entry may be stored. Putting it again can create a duplicate.</para>
-/// <para>Entries are buffered, up to 32 MiB bytes, and sent in batches. An entry that
+/// <para>Entries are buffered, up to 32 MiB, and sent in batches. An entry that
 /// the broker rejects does not fail the others of its batch.</para>
 /// </remarks>
 internal sealed class WalrusProducer : IAsyncDisposable

@@ -41,7 +41,7 @@ internal static class ErrorTexts
     /// <summary>The FETCH partition is not a decimal number from 0 to 2^31-1.</summary>
     public const string FetchRequiresNumericPartition = "FETCH requires a numeric partition";
 
-    /// <summary>The FETCH topic ID is not a decimal number from 1 to 1,152,921,504,606,846,976.</summary>
+    /// <summary>The FETCH topic ID is not a decimal number from 1 to 2^60.</summary>
     public const string FetchRequiresNumericTopicId = "FETCH requires a numeric topic id";
 
     /// <summary>The error for a TRIM request without the segment argument.</summary>
@@ -95,7 +95,7 @@ internal static class ErrorTexts
     /// <summary>The node argument is missing.</summary>
     public static string RequiresNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a node";
 
-    /// <summary>The node argument is not a number from 1 to 1,152,921,504,606,846,976.</summary>
+    /// <summary>The node argument is not a number from 1 to 2^60.</summary>
     public static string RequiresNumericNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a numeric node";
 
     /// <summary>The settings are malformed, unknown or out of range.</summary>

@@ -10,7 +10,7 @@ internal static class GroupErrors
     public const string InvalidWait = "invalid wait time";
 
     /// <summary>
-    /// The visibility timeout is not a number of milliseconds from 10 milliseconds to
+    /// The visibility timeout is not a number of milliseconds from 10 ms to
     /// 12 hours.
     /// </summary>
     public const string InvalidVisibility = "invalid visibility time";

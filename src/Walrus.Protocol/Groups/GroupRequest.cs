@@ -53,7 +53,7 @@ internal sealed record GroupRequest
     /// <summary>For SEEK, whether to move the group to the log start, the log end or a given offset.</summary>
     public SeekPlace Place { get; init; }
 
-    /// <summary>SEEK: the target offset, up to 1,152,921,504,606,846,976.</summary>
+    /// <summary>SEEK: the target offset, up to 2^60.</summary>
     public long Offset { get; init; }
 
     /// <summary>SEEK: the partition; null for all of them. Not checked against the topic.</summary>

@@ -16,10 +16,10 @@ public sealed record SettingsPatch
     /// <summary>When appends are acknowledged.</summary>
     public SettingChange<AckMode> Acks { get; init; }
 
-    /// <summary>The entry count at which a segment rolls over, from 1 to 1,152,921,504,606,846,976.</summary>
+    /// <summary>The entry count at which a segment rolls over, from 1 to 2^60.</summary>
     public SettingChange<long> SegmentEntries { get; init; }
 
-    /// <summary>The size in bytes at which a segment rolls over, from 1 to 1,152,921,504,606,846,976.</summary>
+    /// <summary>The size in bytes at which a segment rolls over, from 1 to 2^60.</summary>
     public SettingChange<long> SegmentBytes { get; init; }
 
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record SettingsPatch
     public SettingChange<TimeSpan> RetentionAge { get; init; }
 
     /// <summary>
-    /// The retention size per partition in bytes, up to 1,152,921,504,606,846,976; 0 keeps any number of bytes.
+    /// The retention size per partition in bytes, up to 2^60; 0 keeps any number of bytes.
     /// </summary>
     public SettingChange<long> RetentionBytes { get; init; }
 

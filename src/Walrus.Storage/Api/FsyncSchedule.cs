@@ -24,7 +24,7 @@ public sealed record FsyncSchedule
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
     /// <summary>
-    /// Flushes only on shutdown, on request, and before the unflushed data reaches 32 MiB bytes. An OS
+    /// Flushes only on shutdown, on request, and before the unflushed data reaches 32 MiB. An OS
     /// crash or power loss may lose unflushed appends.
     /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);

@@ -38,7 +38,7 @@ public sealed partial class LogEngine
     }
 
     /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 4,611,686,018,427,387,904.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 2^62.</exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)

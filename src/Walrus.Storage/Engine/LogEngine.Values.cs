@@ -20,7 +20,7 @@ public sealed partial class LogEngine
     /// awaited, and the last call wins. If a later append to any partition survives a crash, so does this value. Cancellation stops only
     /// the wait, not the write.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">More than 4 KiB bytes.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">More than 4 KiB.</exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
@@ -31,7 +31,7 @@ public sealed partial class LogEngine
     /// becomes durable at the next flush.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The value exceeds 4 KiB bytes, or the durability is not a defined enum value.
+    /// The value exceeds 4 KiB, or the durability is not a defined enum value.
     /// </exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -43,7 +43,7 @@ public sealed partial class LogEngine
     /// The synchronous version of <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, Durability, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The value exceeds 4 KiB bytes, or the durability is not a defined enum value.
+    /// The value exceeds 4 KiB, or the durability is not a defined enum value.
     /// </exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>

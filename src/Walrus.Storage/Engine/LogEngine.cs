@@ -116,7 +116,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <paramref name="isEssential"/> lets the topic use a reserve beyond the store's normal metadata size limit. Set it only for topics
     /// without which other topics could not be deleted, such as a cluster's Raft log.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 4,611,686,018,427,387,904.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 2^62.</exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(

@@ -71,9 +71,8 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
 
-    /// <summary>A store at the first level cannot have offset gaps.</summary>
     private RepairKeep KeepOf(TopicName topic, FormatLevel level) =>
-        options.Keep == RepairKeep.All && (level == FormatLevel.First || options.MustBeContiguous(topic))
+        options.Keep == RepairKeep.All && (level < StoreLevels.Holes || options.MustBeContiguous(topic))
             ? RepairKeep.Oldest
             : options.Keep;
 

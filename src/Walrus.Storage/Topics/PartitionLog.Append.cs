@@ -43,7 +43,7 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Appends entries atomically as one batch, and blocks. The batch is limited to 1,000,000 entries, to
-    /// 17 MiB bytes and to half a journal file. Otherwise behaves like
+    /// 17 MiB and to half a journal file. Otherwise behaves like
     /// <see cref="Append(ReadOnlySpan{byte})"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
