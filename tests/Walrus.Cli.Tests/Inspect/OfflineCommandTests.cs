@@ -127,7 +127,7 @@ public sealed class OfflineCommandTests : IDisposable
         using var report = JsonDocument.Parse(result.Out);
         var root = report.RootElement;
         root.EnumerateObject().Select(field => field.Name)
-            .ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "entries_lost", "may_have_lost_more"]);
+            .ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "may_have_lost_more", "entries_lost"]);
         root.GetProperty("keep").GetString().ShouldBe("newest");
         var partition = root.GetProperty("topics")[0].GetProperty("partitions")[0];
         partition.GetProperty("kept").GetProperty("from").GetInt64().ShouldBe(8);
