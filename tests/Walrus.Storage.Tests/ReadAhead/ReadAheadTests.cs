@@ -22,7 +22,7 @@ public sealed class ReadAheadTests
 
     [Theory]
     [InlineData(0, 1000, 0, Window)]
-    // Enough is under way.
+    // Enough is already prefetched.
     [InlineData(Window, 1000, Window - 1000, Window - 1000)]
     [InlineData(Window, Window / 2, Window / 2, Window / 2)]
     [InlineData(Window, (Window / 2) + 1, (Window / 2) - 1, Window)]
