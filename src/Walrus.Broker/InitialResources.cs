@@ -144,7 +144,7 @@ internal static class InitialResources
     {
         AccessPatch patch = new() { Grants = [.. user.Grants.SelectMany(grant => grant.For(user.Name)).Distinct()] };
         (ImmutableArray<AccessChange> grants, string? problem) =
-            user.Grants.Count == 0 ? ([], null) : AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Newest);
+            user.Grants.Count == 0 ? ([], null) : AccessMapper.Read(patch, AccessTable.Empty);
         SetUser creation = new(PasswordUsers.Create(user.Name, user.Password, user.IsAdministrator));
         return problem is null
             ? await access.UpdateAsync(session: null, state => state.Access.Users.ContainsKey(user.Name) ? [] : [creation, .. grants])

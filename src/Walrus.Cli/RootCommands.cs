@@ -119,6 +119,11 @@ internal static class RootCommands
                 : $"unknown command '{word}': did you mean{command} {nearest}?";
         }
 
+        if (result.UnmatchedTokens.Contains("--key", StringComparer.Ordinal))
+        {
+            return "unknown option '--key': use `consume --record-key KEY` to select records, or --tls-key for a certificate's key";
+        }
+
         var message = result.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
         var quotes = result.UnmatchedTokens.Count > 0 && result.CommandResult.Command.Name == "put"
             ? " (quote a payload that contains spaces)"

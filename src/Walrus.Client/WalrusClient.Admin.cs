@@ -94,7 +94,7 @@ public sealed partial class WalrusClient
     /// Replaces the secret with which nodes authenticate each other. If the result lists pending nodes, the old secret is still valid:
     /// start or remove those nodes, and call this method again.
     /// </summary>
-    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     internal async Task<SecretRotationDocument> RotateSecretAsync(CancellationToken cancellationToken = default) => ParseDocument(
         await AdminAsync(new RotateSecretRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SecretRotationDocument);
 

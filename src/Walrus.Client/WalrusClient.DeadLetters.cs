@@ -56,7 +56,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Closes open dead letters without a retry, and returns their number. Their records stay in the dead-letter topic.</summary>
-    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 5.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<long> DiscardDeadLettersAsync(DiscardDeadLettersRequest request, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(request);

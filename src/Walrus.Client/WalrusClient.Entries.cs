@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using System.Text.Unicode;
 using Walrus.Client.Telemetry;
 using Walrus.Protocol;
 
@@ -9,19 +8,13 @@ namespace Walrus.Client;
 
 public sealed partial class WalrusClient
 {
-    private volatile bool _takesTextOnly;
-
-    /// <summary>
-    /// Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged. A version 0.1 broker
-    /// accepts only plain text, and the result is then null.
-    /// </summary>
+    /// <summary>Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
     /// <param name="partition">The zero-based partition. Null selects the partition by key, or round-robin if there is no key.</param>
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
-    /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
-    internal Task<ProducedEntry?> PutAsync(
+    internal Task<ProducedEntry> PutAsync(
         string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
@@ -30,26 +23,10 @@ public sealed partial class WalrusClient
         return ClientTelemetry.SendAsync(name.Value, _time, () => PutEntryAsync(name, entry, partition, cancellationToken));
     }
 
-    private async Task<ProducedEntry?> PutEntryAsync(TopicName name, EntryData entry, int? partition, CancellationToken cancellationToken)
+    private async Task<ProducedEntry> PutEntryAsync(TopicName name, EntryData entry, int? partition, CancellationToken cancellationToken)
     {
-        bool isText =
-            entry is { Key: null, Headers.Count: 0, Time: null, Value: { } value } && partition is null && Utf8.IsValid(value.Span);
-        byte[] text = isText ? entry.Value.GetValueOrDefault().ToArray() : []; // The fallback to PUT runs after the call has returned.
-        if (!isText || !_takesTextOnly)
-        {
-            ReadOnlyMemory<byte> frame = FrameOf(name, entry.ToRecord(_time.GetUtcNow()), partition ?? Request.AnyPartition);
-            try
-            {
-                return await AppendAsync(name, frame, cancellationToken).ConfigureAwait(false);
-            }
-            catch (BrokerTooOldException) when (isText)
-            {
-                _takesTextOnly = true;
-            }
-        }
-
-        await PutTextAsync(name, text, cancellationToken).ConfigureAwait(false);
-        return null;
+        ReadOnlyMemory<byte> frame = FrameOf(name, entry.ToRecord(_time.GetUtcNow()), partition ?? Request.AnyPartition);
+        return await AppendAsync(name, frame, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sends a serialized APPEND or APPEND-AT request. Requests are sent in call order.</summary>
@@ -88,7 +65,6 @@ public sealed partial class WalrusClient
         creates ? FindOrRegisterAsync(topic, cancellationToken) : StateAsync(topic, cancellationToken);
 
     /// <summary>Returns the records from a position, or null at the segment's end.</summary>
-    /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     async Task<ReadBlock?> IReadRequests.ReadBlockAsync(BlockRequest request, CancellationToken cancellationToken)
     {

@@ -128,13 +128,6 @@ public sealed partial class WalrusClient : IGroupRequests
             await AskGroupAsync(RequestKind.Group, topic, group, cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.GroupDocument);
 
-    /// <summary>The names of a topic's groups, sorted.</summary>
-    /// <exception cref="WalrusException">The request failed.</exception>
-    internal async Task<IReadOnlyList<string>> GroupsAsync(string topic, CancellationToken cancellationToken = default) =>
-        ParseDocument(
-            await AskGroupAsync(RequestKind.Groups, topic, null, cancellationToken).ConfigureAwait(false),
-            ProtocolJson.Default.GroupsDocument).Groups;
-
     /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     internal Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(

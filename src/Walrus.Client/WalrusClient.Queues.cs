@@ -19,7 +19,7 @@ public sealed partial class WalrusClient
 
     internal bool IsDisposed { get; private set; }
 
-    /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
+    /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none.</summary>
     /// <inheritdoc cref="AckAsync"/>
     internal Task<SettledReceipts> RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
@@ -31,7 +31,7 @@ public sealed partial class WalrusClient
         ConfigsAsync(new GroupConfigsRequest(group), cancellationToken);
 
     /// <summary>Changes a group's queue configs, and returns those that are then set. A null value restores the default.</summary>
-    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<IReadOnlyDictionary<string, string>> ConfigureGroupAsync(
         string group, IReadOnlyDictionary<string, string?> configs, CancellationToken cancellationToken = default) =>
         ConfigsAsync(new ConfigureGroupRequest(group, configs), cancellationToken);
@@ -55,63 +55,39 @@ public sealed partial class WalrusClient
         AdminAsync(request, cancellationToken);
 
     /// <summary>Stops or resumes the deliveries of a group's queues, in all topics. Running handlers finish.</summary>
-    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 5.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     internal Task SetGroupPausedAsync(string group, bool isPaused, CancellationToken cancellationToken = default) =>
         ConfigureGroupAsync(
             group,
             new Dictionary<string, string?>(StringComparer.Ordinal) { ["walrus.share.paused"] = isPaused ? "true" : null },
             cancellationToken);
 
-    async Task<SettledReceipts> IGroupRequests.RejectAsync(
+    Task<SettledReceipts> IGroupRequests.RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, string? reason, CancellationToken cancellationToken)
     {
         GroupRequest request = new() { Group = GroupOf(group), Receipts = Checked(receipts), Reason = reason };
-        try
-        {
-            return await SettleAsync(RequestKind.Reject, topic, request, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ServerErrorException older) when (reason is not null && older.Code == ServerErrorCode.InvalidRequest)
-        {
-            // An older broker takes the reason for a malformed receipt.
-            return await RejectAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
-        }
+        return SettleAsync(RequestKind.Reject, topic, request, cancellationToken);
     }
 
-    /// <summary>Releases records that were not processed. From format level 4, their deliveries do not count as attempts.</summary>
-    internal async Task<SettledReceipts> ReleaseUnusedAsync(
+    /// <summary>Releases records that were not processed. Their deliveries do not count as attempts.</summary>
+    internal Task<SettledReceipts> ReleaseUnusedAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken)
     {
         GroupRequest request = new() { Group = GroupOf(group), Receipts = Checked(receipts), IsUnused = true };
-        try
-        {
-            return await SettleAsync(RequestKind.Release, topic, request, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ServerErrorException older) when (older.Code == ServerErrorCode.InvalidRequest)
-        {
-            return await ReleaseAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
-        }
+        return SettleAsync(RequestKind.Release, topic, request, cancellationToken);
     }
 
-    /// <summary>
-    /// Releases a record that has failed. Below format level 5, the reason is dropped, and the group's backoff follows a
-    /// <paramref name="delay"/> instead of being replaced by it.
-    /// </summary>
+    /// <summary>Releases a record that has failed. A <paramref name="delay"/> replaces the group's backoff.</summary>
     internal Task<SettledReceipts> ReleaseFailedAsync(Delivery delivery, TimeSpan? delay, string? reason)
     {
-        GroupRequest request = new() { Group = GroupOf(delivery.Group), Receipts = [delivery.Entry.Receipt] };
-        TimeSpan? rounded = delay is { } time ? TimeSpan.FromMilliseconds(Math.Ceiling(time.TotalMilliseconds)) : null;
-        if (delivery.IsFromLevelFive)
+        GroupRequest request = new()
         {
-            return SettleAsync(RequestKind.Release, delivery.Topic, request with { Delay = rounded, Reason = reason }, default);
-        }
-
-        if (rounded is not { } visibility)
-        {
-            return SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None);
-        }
-
-        visibility = visibility < QueueLimits.VisibilityMin ? QueueLimits.VisibilityMin : visibility;
-        return ExtendAsync(delivery.Topic, delivery.Group, request.Receipts, visibility);
+            Group = GroupOf(delivery.Group),
+            Receipts = [delivery.Entry.Receipt],
+            Delay = delay is { } time ? TimeSpan.FromMilliseconds(Math.Ceiling(time.TotalMilliseconds)) : null,
+            Reason = reason,
+        };
+        return SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None);
     }
 
     /// <summary>Renews the locks of suspect records, and reports that they now run alone.</summary>

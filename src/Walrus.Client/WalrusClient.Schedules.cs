@@ -8,7 +8,7 @@ public sealed partial class WalrusClient
     /// <summary>
     /// Sets a topic up for scheduled delivery: creates a schedule topic with its partition count and replication factor. If that exists,
     /// applies <paramref name="delay"/> and <paramref name="maxDelay"/> to it. An empty <c>TOPIC.later</c>, as a Kafka producer creates
-    /// it automatically, becomes the schedule topic. Needs format level 4.
+    /// it automatically, becomes the schedule topic.
     /// </summary>
     /// <param name="topic">The existing topic that gets the records when they are due.</param>
     /// <param name="scheduleTopic">The default is <c>TOPIC.later</c>, where producers of <paramref name="topic"/> look for it.</param>

@@ -70,7 +70,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <param name="topic">A registered topic.</param>
     /// <param name="payload">Any bytes; may be empty.</param>
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
-    /// <exception cref="BrokerTooOldException">The payload is not UTF-8, and the broker supports only text.</exception>
+    /// <exception cref="BrokerTooOldException">The payload is not UTF-8, and the broker is older than release 0.3.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     public ValueTask PutAsync(string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken = default) =>
         Utf8.IsValid(payload.Span)
@@ -139,13 +139,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(segment);
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        return ((IReadRequests)this)
-            .FetchAsync(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition, cancellationToken);
+        SingleRequest fetch = _pipeline.Rent().AsFetch(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition);
+        return Submit(fetch, cancellationToken).AsFetchedTask();
     }
-
-    ValueTask<FetchedEntry?> IReadRequests.FetchAsync(
-        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken) =>
-        Submit(_pipeline.Rent().AsFetch(topic, id, segment, index, partition), cancellationToken).AsFetchedTask();
 
     /// <summary>The topic's segments.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>

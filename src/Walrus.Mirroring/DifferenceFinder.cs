@@ -1,4 +1,3 @@
-using System.Globalization;
 using Walrus.Protocol;
 
 namespace Walrus.Mirroring;
@@ -6,9 +5,6 @@ namespace Walrus.Mirroring;
 /// <summary>Finds what a client would notice if the topics were promoted now. It changes nothing.</summary>
 internal sealed class DifferenceFinder(MirrorContext context)
 {
-    public static Difference NeedsLevel(string what) =>
-        Difference.Loss($"the target needs format level 4 for {what}: upgrade it, and run `cluster level 4`");
-
     /// <summary>Names the readers that the retention of a promoted topic would overtake, and the records that it would delete.</summary>
     /// <param name="target">The target.</param>
     /// <param name="topic">A mirror topic.</param>
@@ -67,14 +63,7 @@ internal sealed class DifferenceFinder(MirrorContext context)
             differences.AddRange(FindScheduleRisks(source, progress));
             differences.AddRange(OffsetComparison.Compare(source, readersOf[topic.Name], copies));
             differences.AddRange(readersOf[topic.Name].SelectMany(group => FindRepeats(group, source)));
-            if (progress.CopiesAllState)
-            {
-                differences.AddRange(await AskTargetAsync(source, topic.Target, readersOf[topic.Name], cancellationToken));
-            }
-            else
-            {
-                differences.AddRange(FindUnsupported(source, readersOf[topic.Name]));
-            }
+            differences.AddRange(await AskTargetAsync(source, topic.Target, readersOf[topic.Name], cancellationToken));
         }
 
         return differences;
@@ -101,31 +90,6 @@ internal sealed class DifferenceFinder(MirrorContext context)
         where finished > 0
         select Difference.Loss($"{share.Title} would repeat up to {finished} finished records of {lag.Key}, because the source does not "
             + "tell which they are: let it catch up, or grant cluster-action on the cluster to the source's user");
-
-    private static IEnumerable<Difference> FindUnsupported(SourceTopic topic, IEnumerable<SourceGroup> readers)
-    {
-        Dictionary<string, string> configs = MirroredConfigs.Select(topic);
-        foreach (SourceGroup group in readers)
-        {
-            if (group.Kind != ReaderKind.ConsumerGroup || group.Details.Keys.Any(key => key.Topic == topic.Name))
-            {
-                string what = group.Kind == ReaderKind.ConsumerGroup ? "commit metadata" : "progress";
-                yield return NeedsLevel($"the {what} of {group.Title} in {topic.Name}");
-            }
-        }
-
-        if (configs.GetValueOrDefault(MirroredConfigs.Partitioner, "crc32c") != "crc32c")
-        {
-            yield return NeedsLevel($"the partitioner of {topic.Name}");
-        }
-
-        if (long.TryParse(configs.GetValueOrDefault("retention.bytes"), CultureInfo.InvariantCulture, out long bytes) && bytes >= 0)
-        {
-            yield return NeedsLevel($"{topic.Name} to keep the records beyond its retention.bytes that the source still has");
-        }
-
-        yield return Difference.Note("below format level 4, the target keeps the records and configs that the source has removed");
-    }
 
     private async Task<IEnumerable<Difference>> AskTargetAsync(
         SourceTopic source, MirrorTopicDocument? copy, IEnumerable<SourceGroup> readers, CancellationToken cancellationToken)

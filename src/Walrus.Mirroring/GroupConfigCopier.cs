@@ -47,11 +47,6 @@ internal sealed class GroupConfigCopier(MirrorContext context)
     private async Task<IEnumerable<Difference>> CopyAsync(
         string id, Dictionary<string, string> configs, Copy? last, MirrorProgress progress, CancellationToken cancellationToken)
     {
-        if (!progress.CopiesAllState)
-        {
-            return configs.Count == 0 ? [] : [DifferenceFinder.NeedsLevel($"the configs of group {id}")];
-        }
-
         // Only a config that this process has copied is reset. Any other may have been set on the target on purpose.
         Dictionary<string, string?> changes = (last?.Configs.Keys ?? Enumerable.Empty<string>()).Union(configs.Keys, StringComparer.Ordinal)
             .ToDictionary(static name => name, configs.GetValueOrDefault, StringComparer.Ordinal);

@@ -5,12 +5,6 @@ namespace Walrus.Mirroring;
 /// <summary>An immutable snapshot of a mirror, as of a survey that began at <paramref name="Time"/>.</summary>
 internal sealed record MirrorProgress(DateTimeOffset Time, IReadOnlyList<TopicProgress> Topics)
 {
-    /// <summary>True from format level 4. Before it, only records, topic configs and consumer groups' offsets are copied.</summary>
-    public bool CopiesAllState { get; init; }
-
-    /// <summary>True if the target accepts <see cref="MirrorOffsetsRequest.OnlyAdvances"/>.</summary>
-    public bool CanOnlyAdvance { get; init; }
-
     public IEnumerable<PartitionProgress> Partitions => Topics.SelectMany(static topic => topic.Partitions);
 
     public long Lag => Partitions.Sum(static partition => partition.Lag ?? 0);

@@ -29,17 +29,17 @@ internal sealed class OffsetCopier(MirrorContext context)
         List<string> problems = [.. readers.Groups.Where(static one => one.Error is not null).Select(one => $"{one.Title}: {one.Error}")];
         Dictionary<string, TopicProgress> topics = progress.Topics.ToDictionary(static topic => topic.Topic.Name, StringComparer.Ordinal);
         Dictionary<(string, ReaderKind, long, int), (MirrorOffsetsRequest, long)> committed = [];
-        foreach (SourceGroup group in readers.Groups.Where(group => progress.CopiesAllState || group.Kind == ReaderKind.ConsumerGroup))
+        foreach (SourceGroup group in readers.Groups)
         {
             bool startsAtEnd =
                 readers.Configs.GetValueOrDefault(group.Name)?.GetValueOrDefault("share.auto.offset.reset") is null or "latest";
-            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress.CopiesAllState))
+            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd))
             {
                 (string, ReaderKind, long, int) key = (group.Name, group.Kind, request.Id, request.Offsets.Keys.Min());
                 bool wasSent = _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last);
 
                 // A commit may arrive after a promotion's final copy, which it must not undo. Only a reset takes progress back.
-                bool onlyAdvances = progress.CanOnlyAdvance && !IsFinal && !(wasSent && WasReset(request, last.Request));
+                bool onlyAdvances = !IsFinal && !(wasSent && WasReset(request, last.Request));
 
                 // The target can differ from an earlier commit, so the final copy repeats all of them.
                 if (!IsFinal && wasSent && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
@@ -91,8 +91,7 @@ internal sealed class OffsetCopier(MirrorContext context)
     private static int EstimateBytes(OffsetDetails? details) =>
         details is null ? 0 : (6 * (details.Metadata?.Length ?? 0)) + (20 * ((details.Done?.Count ?? 0) + (details.Failures?.Count ?? 0)));
 
-    private IEnumerable<MirrorOffsetsRequest> Plan(
-        SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd, bool hasDetails)
+    private IEnumerable<MirrorOffsetsRequest> Plan(SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd)
     {
         foreach (IGrouping<string, KeyValuePair<PartitionKey, long>> offsets in
             source.Offsets.OrderBy(static offset => offset.Key.Number).GroupBy(static offset => offset.Key.Topic, StringComparer.Ordinal))
@@ -104,7 +103,7 @@ internal sealed class OffsetCopier(MirrorContext context)
                 let partition = topic?.Partitions.ElementAtOrDefault(offset.Key.Number)
                 where partition is { End: not null, Source: not null, IsVerified: true, Problem: null }
                 where offset.Value != SourceGroup.NotStarted || IsFinal
-                let details = hasDetails ? source.Details.GetValueOrDefault(offset.Key) : null
+                let details = source.Details.GetValueOrDefault(offset.Key)
                 let next = SkipFinished(PositionOf(source, offset.Key, partition.Source!.Value, startsAtEnd), details)
                 let position = Math.Min(next, partition.End!.Value)
                 select (offset.Key.Number, position, Clamp(details, offset.Value, position, partition.End!.Value));

@@ -133,14 +133,14 @@ internal sealed class Promotion(MirrorContext context)
         return new PromotionResult(promoted, []);
     }
 
-    private static string? FindObstacle(PartitionProgress partition, bool followsStart) => partition switch
+    private static string? FindObstacle(PartitionProgress partition) => partition switch
     {
         { Problem: not null } => null,
         { Source: { } source } when source.Stable < source.End =>
             $"{partition.Key}: a transaction is open at offset {source.Stable} on the source: end it, or wait for its timeout",
         { Lag: > 0 } => $"{partition.Key}: {partition.Lag} offsets are not copied yet",
         { IsVerified: false } => $"{partition.Key}: the source has not confirmed the last record yet",
-        _ when followsStart && partition.Start < partition.Source?.Start => $"{partition.Key}: the source's deletions are not copied yet",
+        _ when partition.Start < partition.Source?.Start => $"{partition.Key}: the source's deletions are not copied yet",
         _ => null,
     };
 
@@ -173,7 +173,7 @@ internal sealed class Promotion(MirrorContext context)
             .. from source in groups
                from topic in source.Reads?.Where(names.Contains).Take(1) ?? []
                select $"{source.Title} still reads {topic} on the source: stop its consumers, or wait for their session timeout",
-            .. progress.Partitions.Select(partition => FindObstacle(partition, progress.CopiesAllState)).OfType<string>(),
+            .. progress.Partitions.Select(FindObstacle).OfType<string>(),
             .. await _offsets.CopyAsync(_readers, progress, cancellationToken),
         ];
     }

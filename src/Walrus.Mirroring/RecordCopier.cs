@@ -157,11 +157,7 @@ internal sealed class RecordCopier(MirrorContext context)
 
         UnassignPaused();
         MirrorProgress progress = new(
-            survey.Time, [.. topics.Select(static one => new TopicProgress(one.Topic, [.. one.Partitions.Select(part => part.Progress)]))])
-        {
-            CopiesAllState = survey.CopiesAllState,
-            CanOnlyAdvance = survey.TargetLevel >= 5,
-        };
+            survey.Time, [.. topics.Select(static one => new TopicProgress(one.Topic, [.. one.Partitions.Select(part => part.Progress)]))]);
         foreach ((_, PartitionMirror[] partitions) in topics)
         {
             if (partitions.Where(one => one.ResumesAt is not null && !(context.IsDryRun && one.IsVerified)).ToArray() is [_, ..] idle)

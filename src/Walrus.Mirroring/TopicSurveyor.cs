@@ -3,11 +3,7 @@ using Walrus.Protocol;
 namespace Walrus.Mirroring;
 
 /// <summary>Both clusters' topics. The source was described after the target, and both after <paramref name="Time"/>.</summary>
-internal sealed record Survey(DateTimeOffset Time, string SourceCluster, IReadOnlyList<TopicPair> Topics, int TargetLevel)
-{
-    /// <inheritdoc cref="MirrorProgress.CopiesAllState"/>
-    public bool CopiesAllState => TargetLevel >= 4;
-}
+internal sealed record Survey(DateTimeOffset Time, string SourceCluster, IReadOnlyList<TopicPair> Topics);
 
 /// <summary>The topics of one name on the source and the target. <paramref name="Problem"/> says why nothing can be copied.</summary>
 internal sealed record TopicPair(string Name, SourceTopic? Source, MirrorTopicDocument? Target, string? Problem)
@@ -44,9 +40,7 @@ internal sealed class TopicSurveyor(MirrorContext context)
             long[] starts = [.. source.Partitions.Select(static range => range?.Start ?? 0)];
             MirrorSyncRequest request =
                 new(topic.Name, IdentityOf(survey.SourceCluster, source), starts, MirroredConfigs.Select(source), time);
-            request = survey.CopiesAllState
-                ? request with { Resets = MirroredConfigs.FindResets(source), Trims = FindTrims(topic, starts, verified) }
-                : request;
+            request = request with { Resets = MirroredConfigs.FindResets(source), Trims = FindTrims(topic, starts, verified) };
             bool grows = source.Partitions.Count > (target?.Ends.Count ?? 0);
             bool isCurrent = !grows && target is not null && request.Trims is not { Count: > 0 }
                 && _sent.GetValueOrDefault(target.Id) is { } last && HaveSameConfigs(last, request)
@@ -96,7 +90,7 @@ internal sealed class TopicSurveyor(MirrorContext context)
         const string gone = "the source no longer has this topic, or hides it: keep the copy with `mirror promote --force`, or delete it";
         pairs.AddRange(targets.Values.Where(copy => IsFrom(source.Id, copy))
             .Select(static copy => new TopicPair(copy.Topic, null, copy, copy.PromotedEnd is null ? gone : null)));
-        return new Survey(time, source.Id, [.. pairs.OrderBy(static pair => pair.Name, StringComparer.Ordinal)], target.Level);
+        return new Survey(time, source.Id, [.. pairs.OrderBy(static pair => pair.Name, StringComparer.Ordinal)]);
     }
 
     private static bool HaveSameConfigs(MirrorSyncRequest one, MirrorSyncRequest other) =>

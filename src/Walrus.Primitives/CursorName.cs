@@ -25,8 +25,8 @@ public readonly record struct CursorName
     public static CursorName Shared { get; } = new("shared");
 
     /// <summary>
-    /// True if the name has 1 to 249 characters from <c>[a-zA-Z0-9._-]</c> and is not <c>.</c> or <c>..</c>. The embedded engine and
-    /// clusters at format level 0 accept only these names.
+    /// True if the name has 1 to 249 characters from <c>[a-zA-Z0-9._-]</c> and is not <c>.</c> or <c>..</c>. The embedded engine
+    /// accepts only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

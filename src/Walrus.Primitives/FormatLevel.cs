@@ -31,6 +31,9 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Version 6 of the on-disk and inter-node formats.</summary>
     public static FormatLevel Six => new(6);
 
+    /// <summary>The lowest level at which a cluster runs. An older cluster raises itself to it before it serves.</summary>
+    public static FormatLevel Baseline => Five;
+
     /// <summary>The newest format version that this build supports. New data directories and clusters use it by default.</summary>
     public static FormatLevel Newest => Six;
 

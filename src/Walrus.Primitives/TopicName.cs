@@ -32,7 +32,7 @@ public readonly record struct TopicName
 
     /// <summary>
     /// True for a legal Kafka topic name: 1 to 249 characters from <c>[a-zA-Z0-9._-]</c>, except the names <c>.</c> and <c>..</c>. The
-    /// embedded engine and clusters at format level 0 accept only these names.
+    /// embedded engine accepts only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

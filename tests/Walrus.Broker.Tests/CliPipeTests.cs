@@ -22,7 +22,7 @@ public sealed class CliPipeTests
             cli.StandardOutput.Close();
 
             // A process that another test is starting can hold the pipe open for a moment.
-            await Wait.UntilAsync(async () => await client.PutAsync("logs", new EntryData("next")) is not null && cli.HasExited);
+            await Wait.UntilAsync(async () => (await client.PutAsync("logs", new EntryData("next"))).Offset >= 0 && cli.HasExited);
             cli.ExitCode.ShouldBe(0, await cli.StandardError.ReadToEndAsync());
         }
         finally

@@ -93,6 +93,6 @@ public sealed class WindowsTests : IDisposable
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { DataDirectory = directory });
         await using WalrusClient client = new(new WalrusClientOptions { Address = broker.Address });
-        return (await client.PutAsync("logs", new EntryData("herring")))?.Offset;
+        return (await client.PutAsync("logs", new EntryData("herring"))).Offset;
     }
 }

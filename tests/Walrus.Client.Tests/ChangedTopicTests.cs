@@ -21,7 +21,7 @@ public sealed class ChangedTopicTests
         MiniBroker broker = new();
         broker.Put("0", "1");
         ManualTime time = new();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         WalrusClientOptions options = server.Options;
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
@@ -61,7 +61,7 @@ public sealed class ChangedTopicTests
         MiniBroker broker = new() { TellsId = true };
         broker.Put("0", "1");
         ManualTime time = new();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         WalrusClientOptions options = server.Options;
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
@@ -87,14 +87,14 @@ public sealed class ChangedTopicTests
         broker.Put("0");
         broker.OnRequest = request =>
         {
-            if (request.StartsWith("STATE", StringComparison.Ordinal) && broker.Requests.Contains("FETCH logs 1 1 0 1"))
+            if (request.StartsWith("STATE", StringComparison.Ordinal) && broker.Requests.Contains("READ 1 1"))
             {
                 broker.Remake();
                 broker.Seal();
                 broker.Put("of another topic");
             }
         };
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", ReadFrom.Start).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();

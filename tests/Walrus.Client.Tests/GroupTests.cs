@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Walrus.Protocol;
 using Walrus.Testing;
@@ -34,39 +33,6 @@ public sealed class GroupTests
         await cancel.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => entries.MoveNextAsync().Soon());
         settled.ShouldHaveSingleItem().ShouldBe("RELEASE logs billing second third");
-    }
-
-    /// <summary>
-    /// Between RECEIVE and READ, retention has removed the first entry, and the place of the second holds another one, as in a topic that
-    /// was deleted and made again.
-    /// </summary>
-    [Fact]
-    public async Task Receive_OfWholeEntriesThatAreRemovedMeanwhile_LeavesThemOut()
-    {
-        await using FakeServer server = new();
-        await using WalrusClient client = new(server.Options);
-        await using IAsyncEnumerator<Delivery> entries =
-            client.ReceiveAsync("logs", "billing", new GroupOptions { IsWhole = true }).GetAsyncEnumerator();
-        ValueTask<bool> moving = entries.MoveNextAsync();
-        using FakePeer broker = await server.AcceptAsync();
-
-        (await broker.ReadAsync()).ShouldEndWith(" whole");
-        await broker.AnswerAsync("ERR " + GroupErrors.QueuesNeedLevel);
-        (await broker.ReadAsync()).ShouldStartWith("RECEIVE ");
-        await broker.AnswerAsync("OK 3\n0 0 1 first 1\na\n0 1 1 second 1\nb\n0 2 1 third 1\nc\n");
-        (await broker.ReadAsync()).ShouldStartWith("READ logs 0 0 0 ");
-        await broker.AnswerAsync("ERR " + ErrorTexts.UnknownSegment(new TopicName("logs"), new SegmentNumber(0)));
-        (await broker.ReadAsync()).ShouldStartWith("READ logs 0 0 1 ");
-        byte[] batch = RecordBatchWriter.Write(
-        [
-            .. ((string[])["other", "c"])
-            .Select(static value => new EntryData(value) { Key = "42"u8.ToArray() }.ToRecord(DateTimeOffset.UnixEpoch)),
-        ]);
-        BinaryPrimitives.WriteInt64BigEndian(batch, 1); // Its first offset, which the checksum leaves out.
-        await broker.SendRawAsync(RawConnection.Frame([.. "OK 0 "u8, .. batch]));
-
-        (await moving.Soon()).ShouldBeTrue();
-        (entries.Current.Offset, entries.Current.Data.Text, entries.Current.Data.Key!.Value.Text()).ShouldBe((2, "c", "42"));
     }
 
     [Fact]

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -22,7 +24,8 @@ internal sealed class MiniBroker
     /// <summary>Called with each request before it is answered, outside the lock.</summary>
     public Action<string> OnRequest { get; set; } = static _ => { };
 
-    public List<string> Requests { get; } = [];
+    /// <summary>The requests that were answered. A READ is noted as <c>READ SEGMENT INDEX</c>.</summary>
+    public ConcurrentQueue<string> Requests { get; } = [];
 
     public void Put(params string[] entries)
     {
@@ -80,29 +83,38 @@ internal sealed class MiniBroker
         }
     }
 
-    public string Answer(string request)
+    public byte[] Respond(byte[] body)
     {
+        string request = Encoding.UTF8.GetString(body);
         OnRequest(request);
         lock (_lock)
         {
-            Requests.Add(request);
             string[] words = request.Split(' ');
+            Requests.Enqueue(words[0] == "READ" ? $"READ {words[3]} {words[4]}" : request);
             return words[0] switch
             {
-                "FETCH" when words.Length > 5 && words[5] != $"{_id}" => "ERR unknown topic logs",
-                "FETCH" => Fetch(int.Parse(words[2], CultureInfo.InvariantCulture), long.Parse(words[3], CultureInfo.InvariantCulture)),
-                "GET" => Get(),
-                "STATE" => State(),
-                _ => "ERR unknown command",
+                "READ" when TellsId && words[6] != $"{_id}" => "ERR unknown topic logs"u8.ToArray(),
+                "READ" => Read(int.Parse(words[3], CultureInfo.InvariantCulture), int.Parse(words[4], CultureInfo.InvariantCulture)),
+                "GET" => Encoding.UTF8.GetBytes(Get()),
+                "STATE" => Encoding.UTF8.GetBytes(State()),
+                _ => "ERR unknown command"u8.ToArray(),
             };
         }
     }
 
-    private string Fetch(int segment, long index) =>
-        !_segments.TryGetValue(segment, out List<string>? entries) || (segment == _segments.Keys.Min() && index < _front)
-            ? $"ERR unknown segment {segment} of topic logs"
-        : index < entries.Count ? $"OK {index + 1} {entries[(int)index]}"
-        : "EMPTY";
+    /// <summary>Returns one record at a time, so that a test knows what the reader has prefetched.</summary>
+    private byte[] Read(int segment, int index)
+    {
+        if (!_segments.TryGetValue(segment, out List<string>? entries) || (segment == _segments.Keys.Min() && index < _front))
+        {
+            return Encoding.UTF8.GetBytes($"ERR unknown segment {segment} of topic logs");
+        }
+
+        int segmentBase = _start + _segments.Where(s => s.Key < segment).Sum(s => s.Value.Count);
+        return index < entries.Count
+            ? FakeRead.Response(segmentBase, segmentBase + index, Encoding.UTF8.GetBytes(entries[index]))
+            : "EMPTY"u8.ToArray();
+    }
 
     private string Get()
     {
@@ -110,7 +122,7 @@ internal sealed class MiniBroker
         return _cursor < all.Count ? "OK " + all[_cursor++] : "EMPTY";
     }
 
-    private string State()
+    public string State()
     {
         int current = _segments.Keys.Max();
         string sealedSegments = string.Join(",", _segments.Where(s => s.Key < current).Select(s => $"\"{s.Key}\":{s.Value.Count}"));

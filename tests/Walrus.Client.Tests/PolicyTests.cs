@@ -75,8 +75,6 @@ public sealed class PolicyTests
         foreach (ReadOptions options in new ReadOptions[]
         {
             new() { Partition = -1 },
-            new() { ReadAhead = 0 },
-            new() { ReadAhead = ReadAhead.EntriesMax + 1 },
             new() { PollDelayMin = TimeSpan.Zero },
             new() { PollDelayMin = TimeSpan.FromSeconds(2), PollDelayMax = TimeSpan.FromSeconds(1) },
         })
@@ -107,27 +105,6 @@ public sealed class PolicyTests
         Enumerable.Range(0, 20)
             .Select(seed => new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), new Random(seed).NextDouble).Next())
             .Distinct().Count().ShouldBeGreaterThan(10);
-
-    [Fact]
-    public void ReadAhead_Window_GrowsWithHitsAndKeepsTheByteBudget()
-    {
-        ReadAhead ahead = new(100);
-        ahead.Window.ShouldBe(1);
-        ahead.Hit(10);
-        ahead.Window.ShouldBe(2);
-        for (int i = 0; i < 10; i++)
-        {
-            ahead.Hit(10);
-        }
-
-        ahead.Window.ShouldBe(100);
-        ahead.Hit(ReadAhead.AheadBytes / 2);
-        ahead.Window.ShouldBe(2);
-        ahead.Hit(ReadAhead.AheadBytes * 2);
-        ahead.Window.ShouldBe(1);
-        ahead.Miss();
-        ahead.Window.ShouldBe(1);
-    }
 
     [Fact]
     public void SegmentMap_StartRemovedByRetention_BeginsAtTheFirstThatIsThere()

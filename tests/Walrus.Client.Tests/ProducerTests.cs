@@ -343,7 +343,6 @@ public sealed class ProducerTests
         ProducerBroker broker = new();
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(server));
-        await Should.ThrowAsync<BrokerTooOldException>(() => producer.PutAsync("logs", new byte[] { 0xC3 }));
         await Should.ThrowAsync<ArgumentException>(() => producer.PutAsync("logs", new byte[FrameLimits.BytesMax]));
         await Should.ThrowAsync<ArgumentException>(() => producer.PutAsync("no name", Text(1)));
         broker.Entries().ShouldBeEmpty();

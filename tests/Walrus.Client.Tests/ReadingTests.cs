@@ -1,3 +1,4 @@
+using System.Text;
 using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Network;
@@ -6,12 +7,10 @@ namespace Walrus.Client.Tests;
 
 public sealed class ReadingTests
 {
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Read_FromTheStart_WalksAllSegmentsInOrder(bool tellsPartitions)
+    [Fact]
+    public async Task Read_FromTheStart_WalksAllSegmentsInOrder()
     {
-        MiniBroker broker = new() { TellsPartitions = tellsPartitions };
+        MiniBroker broker = new();
         string[] entries = [.. Enumerable.Range(0, 1_000).Select(i => $"entry {i}")];
         broker.Put(entries[..300]);
         broker.Seal();
@@ -19,7 +18,7 @@ public sealed class ReadingTests
         broker.Put(entries[300..301]);
         broker.Seal();
         broker.Put(entries[301..]);
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
 
         List<LogEntry> read = await ReadAllAsync(client, ReadFrom.Start);
@@ -27,8 +26,6 @@ public sealed class ReadingTests
         (read[299].Segment, read[299].Index).ShouldBe((1, 299));
         (read[300].Segment, read[300].Index).ShouldBe((3, 0));
         (read[999].Segment, read[999].Index).ShouldBe((4, 698));
-        broker.Requests.ShouldContain("FETCH logs 1 299");
-        broker.Requests.ShouldNotContain("FETCH logs 1 300", "a sealed segment's end is known");
     }
 
     [Fact]
@@ -38,7 +35,7 @@ public sealed class ReadingTests
         broker.Put("0", "1", "2");
         broker.Seal();
         broker.Put("3", "4");
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         (await TextsAsync(client, ReadFrom.Offset(2))).ShouldBe(["2", "3", "4"]);
         (await TextsAsync(client, ReadFrom.Offset(3))).ShouldBe(["3", "4"]);
@@ -52,24 +49,23 @@ public sealed class ReadingTests
     [Fact]
     public async Task Read_EmptyTopic_Ends()
     {
-        await using FakeServer server = new FakeServer().Serve(new MiniBroker().Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(new MiniBroker().Respond);
         await using WalrusClient client = new(server.Options);
         (await TextsAsync(client, ReadFrom.Start)).ShouldBeEmpty();
     }
 
     [Fact]
-    public async Task Read_EndOnABrokerThatDoesNotTell_IsRefused()
+    public async Task Read_AtTheOriginalWalrus_NamesTheOldestSupportedRelease()
     {
-        await using FakeServer server = new FakeServer().Serve(new MiniBroker { TellsPartitions = false }.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(new MiniBroker { TellsPartitions = false }.Respond);
         await using WalrusClient client = new(server.Options);
-        await Should.ThrowAsync<NotSupportedException>(() => TextsAsync(client, ReadFrom.End));
-        await Should.ThrowAsync<NotSupportedException>(() => ReadAllAsync(client, ReadFrom.Start, new ReadOptions { Partition = 1 }));
+        (await Should.ThrowAsync<BrokerTooOldException>(() => TextsAsync(client, ReadFrom.Start))).Message.ShouldMention("0.3");
     }
 
     [Fact]
     public async Task Read_UnknownPartition_SaysSo()
     {
-        await using FakeServer server = new FakeServer().Serve(new MiniBroker().Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(new MiniBroker().Respond);
         await using WalrusClient client = new(server.Options);
         (await Should.ThrowAsync<ServerErrorException>(() => ReadAllAsync(client, ReadFrom.Start, new ReadOptions { Partition = 1 })))
             .Code.ShouldBe(ServerErrorCode.UnknownPartition);
@@ -84,7 +80,7 @@ public sealed class ReadingTests
         broker.OnRequest = request =>
         {
             // Between the EMPTY at the end and the question for the state behind it.
-            if (request.StartsWith("STATE", StringComparison.Ordinal) && broker.Requests.Contains("FETCH logs 1 2") && !hasGrown)
+            if (request.StartsWith("STATE", StringComparison.Ordinal) && broker.Requests.Contains("READ 1 2") && !hasGrown)
             {
                 hasGrown = true;
                 broker.Put("2");
@@ -92,7 +88,7 @@ public sealed class ReadingTests
                 broker.Put("3");
             }
         };
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         (await TextsAsync(client, ReadFrom.Start)).ShouldBe(["0", "1", "2", "3"]);
     }
@@ -104,16 +100,18 @@ public sealed class ReadingTests
     public async Task Read_OfASegmentThatIsRemovedMeanwhile_GoesOnOnlyWhenNothingIsMissed(int read)
     {
         MiniBroker broker = new();
-        broker.Put("0", "1");
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        string[] first = ["0", "1"];
+        broker.Put(first[..read]);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
-        await using IAsyncEnumerator<LogEntry> entries =
-            client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
+        await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", ReadFrom.Start).GetAsyncEnumerator();
         for (int i = 0; i < read; i++)
         {
             (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
         }
 
+        await Wait.UntilAsync(() => Task.FromResult(broker.Requests.Contains($"READ 1 {read}")));
+        broker.Put(first[read..]);
         broker.Seal();
         broker.Put("2");
         broker.Trim();
@@ -134,13 +132,15 @@ public sealed class ReadingTests
     public async Task Read_OfEntriesThatAreGivenUpInsideASegment_SaysWhereItBegins()
     {
         MiniBroker broker = new();
-        broker.Put("0", "1", "2", "3");
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        broker.Put("0");
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         await using IAsyncEnumerator<LogEntry> entries =
-            client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { ReadAhead = 1 }).GetAsyncEnumerator();
+            client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { Follow = true }).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
 
+        await Wait.UntilAsync(() => Task.FromResult(broker.Requests.Contains("READ 1 1")));
+        broker.Put("1", "2", "3");
         broker.TrimFront(3);
 
         OffsetOutOfRangeException gone = await Should.ThrowAsync<OffsetOutOfRangeException>(() => entries.MoveNextAsync().Soon());
@@ -155,7 +155,7 @@ public sealed class ReadingTests
         broker.Put("0");
         broker.Seal();
         broker.Trim();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         (await Should.ThrowAsync<ServerErrorException>(() => TextsAsync(client, ReadFrom.At(1, 0)))).Code
             .ShouldBe(ServerErrorCode.UnknownSegment);
@@ -167,7 +167,7 @@ public sealed class ReadingTests
         MiniBroker broker = new();
         broker.Put("0");
         ManualTime time = new();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         WalrusClientOptions options = server.Options;
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
@@ -197,7 +197,7 @@ public sealed class ReadingTests
     {
         MiniBroker broker = new();
         broker.Put([.. Enumerable.Range(0, 500).Select(i => $"{i}")]);
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         for (int round = 0; round < 5; round++)
         {
@@ -218,15 +218,13 @@ public sealed class ReadingTests
     [Fact]
     public async Task Read_IndexGap_IsSteppedOver()
     {
-        await using FakeServer server = new FakeServer().Serve(request => request switch
+        await using FakeServer server = new FakeServer().ServeBytes(request => Encoding.UTF8.GetString(request).Split(' ') switch
         {
-            "FETCH logs 1 0" => "OK 1 a",
-            "FETCH logs 1 1" => "OK 6 f",
-            "FETCH logs 1 6" => "OK 7 g",
-            "FETCH logs 1 7" => "EMPTY",
-            _ when request.StartsWith("FETCH", StringComparison.Ordinal) => "OK 1 never handed out",
-            _ when request.StartsWith("READ", StringComparison.Ordinal) => "ERR unknown command",
-            _ => new MiniBroker { TellsPartitions = false }.Answer("STATE logs"),
+            ["READ", _, _, _, "0", ..] => FakeRead.Response(0, 0, "a"u8.ToArray()),
+            ["READ", _, _, _, "1", ..] => FakeRead.Response(0, 5, "f"u8.ToArray()),
+            ["READ", _, _, _, "6", ..] => FakeRead.Response(0, 6, "g"u8.ToArray()),
+            ["READ", ..] => "EMPTY"u8.ToArray(),
+            _ => new MiniBroker().Respond(request),
         });
         await using WalrusClient client = new(server.Options);
         (await TextsAsync(client, ReadFrom.Start)).ShouldBe(["a", "f", "g"]);
@@ -238,8 +236,8 @@ public sealed class ReadingTests
         MiniBroker broker = new();
         broker.Put("0", "1");
         broker.Seal();
-        await using FakeServer server = new FakeServer().Serve(
-            request => request.StartsWith("FETCH", StringComparison.Ordinal) ? "EMPTY" : broker.Answer(request));
+        await using FakeServer server = new FakeServer().ServeBytes(
+            request => request.AsSpan().StartsWith("READ"u8) ? "EMPTY"u8.ToArray() : broker.Respond(request));
         await using WalrusClient client = new(server.Options);
         await Should.ThrowAsync<ProtocolViolationException>(() => TextsAsync(client, ReadFrom.Start));
     }
@@ -248,7 +246,7 @@ public sealed class ReadingTests
     public async Task Read_Cancelled_Ends()
     {
         ManualTime time = new();
-        await using FakeServer server = new FakeServer().Serve(new MiniBroker().Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(new MiniBroker().Respond);
         WalrusClientOptions options = server.Options;
         options.TimeProvider = time;
         await using WalrusClient client = new(options);
@@ -267,7 +265,7 @@ public sealed class ReadingTests
     {
         MiniBroker broker = new();
         broker.Put("0", "1", "2");
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         await using WalrusClient client = new(server.Options);
         List<string> taken = [];
         await foreach (ReadOnlyMemory<byte> entry in client.ConsumeAsync("logs"))
@@ -331,7 +329,7 @@ public sealed class ReadingTests
     {
         MiniBroker broker = new();
         ManualTime time = new();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using FakeServer server = new FakeServer().ServeBytes(broker.Respond);
         WalrusClientOptions options = server.Options;
         options.TimeProvider = time;
         await using WalrusClient client = new(options);

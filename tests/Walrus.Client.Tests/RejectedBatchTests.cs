@@ -124,20 +124,6 @@ public sealed class RejectedBatchTests
         puts.Select(static put => put.IsCompletedSuccessfully).ShouldBe([true, true, true, false, false, false]);
     }
 
-    [Fact]
-    public async Task Text_BesideABinaryRecordForATextOnlyBroker_IsStored()
-    {
-        ProducerBroker broker = new();
-        await using FakeServer server = new FakeServer().Serve(broker.Answer);
-        await using WalrusProducer producer = new(Options(server));
-
-        Task<ProducedEntry>[] puts = [.. new byte[][] { [48], [0xC3], [49] }.Select(value => producer.PutAsync("logs", value))];
-        await producer.FlushAsync().Soon();
-
-        broker.Entries().ShouldBe(["0", "1"]);
-        await Should.ThrowAsync<BrokerTooOldException>(() => puts[1]);
-    }
-
     private static bool IsValid(string value) => !value.Contains('!', StringComparison.Ordinal);
 
     private static string? RejectInvalid(string[] words) => IsValid(words[7]) ? null : NoKey;

@@ -77,7 +77,8 @@ public sealed class ServersTests
         MiniBroker broker = new();
         broker.Put("first");
         int refusals = 0;
-        await using FakeServer server = new FakeServer().Serve(request => refusals++ < 3 ? "ERR unavailable" : broker.Answer(request));
+        await using FakeServer server =
+            new FakeServer().ServeBytes(request => refusals++ < 3 ? "ERR unavailable"u8.ToArray() : broker.Respond(request));
         await using WalrusClient client = new(server.Options);
 
         await foreach (LogEntry entry in client.ReadAsync("logs", ReadFrom.Start, new ReadOptions { Follow = true }))

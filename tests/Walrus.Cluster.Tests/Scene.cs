@@ -33,7 +33,7 @@ internal sealed class Scene : IMetadataListener
     /// <summary>
     /// A founded cluster with active nodes 1 to <paramref name="nodes"/>, each in incarnation 1, that begins at <paramref name="level"/>.
     /// </summary>
-    public static Scene Of(int nodes, int level = 0)
+    public static Scene Of(int nodes, int level = 5)
     {
         Scene scene = new();
         scene.Do(
@@ -50,7 +50,7 @@ internal sealed class Scene : IMetadataListener
     /// <summary>A cluster with one node for each letter, which is the node's rack. A hyphen means no rack.</summary>
     public static Scene InZones(string racks)
     {
-        Scene scene = Of(racks.Length, level: 3);
+        Scene scene = Of(racks.Length);
         foreach ((int index, char rack) in racks.Index())
         {
             scene.Do(new SetRack(Life(index + 1), rack == '-' ? null : $"{rack}"));
@@ -93,8 +93,7 @@ internal sealed class Scene : IMetadataListener
         PartitionId partition, int segment, int epoch, NodeIncarnation proposer, long end, SegmentAssignment next) =>
         new(partition, new SegmentNumber(segment), new SegmentEpoch(epoch), proposer, new Offset(end), next);
 
-    /// <summary>Applies what a node of this cluster would propose.</summary>
-    public MetadataResult Do(MetadataCommand command) => Do(CommandCodec.Encode(CommandLevels.Fit(command, State.Level) ?? command));
+    public MetadataResult Do(MetadataCommand command) => Do(CommandCodec.Encode(command));
 
     public MetadataResult Do(byte[] command)
     {

@@ -79,7 +79,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         (await _broker.TestKit.WaitForRecordsAsync("catches", count: 3))
             .Select(record => Convert.ToHexString(record.ValueBytes!.Value.Span))
             .ShouldBe(["000000000154", "000000000108", "000000000102"]);
-        foreach (string search in (string[])["in=exact-key&contains=c-1", "in=exact-field&contains=weight%3D4"])
+        foreach (string search in (string[])["key=c-1", "field=weight%3D4"])
         {
             await visitor.GoAsync($"/messages?topic=catches&from=t0&{search}");
             await visitor.ReviewAsync("search", "3 read, 1 found");

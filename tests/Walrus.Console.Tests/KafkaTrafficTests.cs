@@ -106,9 +106,9 @@ public sealed class KafkaTrafficTests(Scene scene)
         string produced = await WalrusCli.RunAsync(
             Encoding.UTF8.GetBytes(string.Concat(keys.Select(static key => key + "|v\n"))), Words($"produce {name} -K | --output json"));
         produced.TrimEnd().Split('\n').Select(static line => (int)JsonNode.Parse(line)!["partition"]!).ShouldBe(expected);
-        ProducedEntry?[] byBroker =
+        ProducedEntry[] byBroker =
             await Task.WhenAll(keys.Select(key => scene.Client.PutAsync(name, new EntryData("v") { Key = Encoding.UTF8.GetBytes(key) })));
-        byBroker.Select(static entry => entry!.Value.Partition).ShouldBe(expected);
+        byBroker.Select(static entry => entry.Partition).ShouldBe(expected);
     }
 
     private static string Hex(byte[]? bytes) => bytes is null ? "null" : Convert.ToHexString(bytes);

@@ -5,15 +5,13 @@ public sealed class DeletionTests
     private static readonly Grant Everyone = new("*", "*", ResourceKind.Topic, "*", NamePattern.Literal, Operation.Read, IsDenied: false);
     private static readonly Grant Denial = Everyone with { User = "app", Name = "secret", IsDenied = true };
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void User_DeletedAtEitherLevel_LosesItsAccess_AndKeepsItsDenials(bool isLevelTwo)
+    [Fact]
+    public void User_Deleted_LosesItsAccess_AndKeepsItsDenials()
     {
         AccessTable table = Apply(AccessTable.Empty, new SetUser(new User("app")), new AddGrant(Everyone), new AddGrant(Denial));
         LoginTerms open = LoginTerms.At(table, "app");
 
-        table = Apply(table, AccessChanges.DeleteUser(table, "app", isLevelTwo ? FormatLevel.Two : FormatLevel.One));
+        table = Apply(table, new RevokeUser("app"));
 
         table.Grants.ShouldContain(Denial);
         open.HoldIn(table, "app").ShouldBeFalse();

@@ -27,7 +27,7 @@ internal static class DefaultsChange
             }
             catch (ServerErrorException rejected) when (!rejected.IsTransient)
             {
-                // An older broker has no dry run, so continue. If the error has another cause, the change itself will fail too.
+                // The preview only informs. If the change is invalid, it fails too.
                 report($"cannot list the topics whose retention the new default shortens: {rejected.Message}");
             }
         }

@@ -30,8 +30,6 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <summary>zstd's default. On large batches, it compresses at least as well as most producers do on their small ones.</summary>
     private const int CompressionLevel = 3;
 
-    private const string QueueOrder = "walrus.share.order";
-
     /// <summary>
     /// Permissive Kafka topic settings that apply while records are restored. Backups hold decompressed batches, which may exceed the
     /// topic's own <c>max.message.bytes</c>.
@@ -53,20 +51,16 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             note($"warning: {warning}");
         }
 
-        // Compacted topics, which need offset gaps between batches, exist only from format level 2. Older backups are restored without such
-        // gaps, so that older clusters accept them.
-        var maySkip = request.Backup.Cluster.Level >= 2;
         var live = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var access = request.Topics is null ? AccessPlan.Of(request.AccessSource, live) : AccessPlan.None;
-        await CheckSupportAsync(request, topics, access.Access, live.Level, cancellationToken);
-        using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
+        await AccessRestore.CheckAsync(retrying, access.Access.Grants ?? [], cancellationToken);
+        using var compressor = new BatchCompressor(CompressionLevel);
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
             var name = new TopicName(NameOf(topic, request));
             PartitionRestore[] partitions =
-                [.. topic.Partitions.Select(part => new PartitionRestore(store, topic, part, name, maySkip) { Compressor = compressor })];
-            await Task.WhenAll(partitions.Select(partition => partition.PrepareAsync(cancellationToken)));
+                [.. topic.Partitions.Select(part => new PartitionRestore(store, topic, part, name, compressor))];
 
             // A restored topic has a new UUID. Resuming into the original would only rewind its consumers.
             var isOriginal = live.Topics.Any(other => other.Name == name.Value && other.Uuid == topic.Saved.Uuid);
@@ -86,39 +80,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
 
         await ApplyAsync(
             request, topics, access,
-            topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], live.Level >= 3, cancellationToken),
+            topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], cancellationToken),
             cancellationToken);
         return topics;
-    }
-
-    private async Task CheckSupportAsync(
-        RestoreRequest request, BackupTopic[] topics, AccessPatch access, int level, CancellationToken cancellationToken)
-    {
-        if (level < 3 && request.Topics is null && HasQueues(request.Backup.Positions))
-        {
-            throw new BackupException(
-                $"the backup has work queues, which need format level 3, but the cluster is at level {level}: upgrade it and run "
-                    + "`cluster level 3`, or name the topics to restore them without queue state; nothing was changed");
-        }
-
-        var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
-        var grants = access.Grants ?? [];
-        if (level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))
-            || grants.Any(one => one.IsGroup)))
-        {
-            throw new BackupException(
-                "the backup has schedule topics, ordered queues or group grants, which need format level 4, but the cluster is at level "
-                    + $"{level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
-        }
-
-        if (level < 5 && access.Users?.FirstOrDefault(static user => user.LoginBy is not null) is { } limited)
-        {
-            throw new BackupException(
-                $"the backup limits the logins of user {limited.Name}, which needs format level 5, but the cluster is at level {level}: "
-                    + "upgrade it and run `cluster level 5`, or name the topics; nothing was changed");
-        }
-
-        await AccessRestore.CheckAsync(retrying, grants, cancellationToken);
     }
 
     /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
@@ -178,10 +142,6 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         }
     }
 
-    private static bool HasQueues(PositionsDocument positions) => positions.Groups.Any(static group => group.IsShareGroup)
-        || (positions.GroupConfigs ?? []).SelectMany(static group => group.Configs.Keys)
-            .Any(static name => !name.StartsWith("consumer.", StringComparison.Ordinal));
-
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
     /// <summary>Checks the target topic without changing it, so that a conflict stops the restore before any write.</summary>
@@ -228,8 +188,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     }
 
     private async Task CopyAsync(
-        BackupTopic topic, string name, (PartitionRestore[] Partitions, Present Present) target, bool isConditional,
-        CancellationToken cancellationToken)
+        BackupTopic topic, string name, (PartitionRestore[] Partitions, Present Present) target, CancellationToken cancellationToken)
     {
         var (partitions, present) = target;
         if (present.IsUnused)
@@ -239,14 +198,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
 
         var permissive = new RestoredTopicDocument(
             name,
-            present.Begun is null ? [.. partitions.Select(partition => partition.FirstOffset)] : [],
+            present.Begun is null ? [.. topic.Partitions.Select(static partition => partition.Start)] : [],
             topic.Saved.Settings with { RetentionAge = 0, RetentionBytes = 0 },
             AnyBatch);
         await retrying.Client.RestoreAsync(new RestorePatch { Topic = permissive }, cancellationToken);
 
-        TopicId? id = isConditional
-            ? (await retrying.RetryAsync(client => client.StateAsync(name, cancellationToken), cancellationToken)).Id
-            : null;
+        var id = (await retrying.RetryAsync(client => client.StateAsync(name, cancellationToken), cancellationToken)).Id;
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
             await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, id, progress, token));

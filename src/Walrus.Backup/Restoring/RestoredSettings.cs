@@ -104,7 +104,7 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
             }
         }
 
-        // A cluster below the feature's format level rejects the request, and has nothing of it.
+        // Without the grant to read a group's configs, all of them are named.
         async Task<T?> TryAsync<T>(Func<WalrusClient, Task<T>> ask)
             where T : class
         {
@@ -119,7 +119,7 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
         }
     }
 
-    /// <summary>True if the limit deletes only records that every consumer has read. False if the cluster is too old to tell.</summary>
+    /// <summary>True if the limit deletes only records that every consumer has read. False if the cluster does not tell.</summary>
     private async Task<bool> KeepsUnreadAsync(BackupTopic topic, string name, long limit, CancellationToken cancellationToken)
     {
         try

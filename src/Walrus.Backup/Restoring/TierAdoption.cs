@@ -28,8 +28,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         var owner = await TierOwner.ReadAsync(store, cancellationToken)
             ?? throw new BackupException($"{store.Location} is not tiered storage: it has no object '{TierOwner.Key}'") { IsUsage = true };
         var target = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
-        var cluster = target.Level >= 2 ? target.ClusterId
-            : throw new BackupException("tiered storage needs format level 2: raise it with `cluster level 2`; nothing was changed");
+        var cluster = target.ClusterId;
         var inventory = new TierInventory(store, note) { Verifies = Verifies };
         var (manifest, savedEpoch) = await inventory.LoadNewestAsync(cancellationToken);
         if (owner.Cluster == cluster && !owner.IsAdopting)

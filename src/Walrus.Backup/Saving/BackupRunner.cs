@@ -23,9 +23,6 @@ internal sealed class BackupRunner(
     /// <summary>From this cut on, a deletion that passes no consumer is only a warning, because retention may never pause.</summary>
     private const int CutsForDeletions = 3;
 
-    private const string TornWarning = "below format level 3, a backup can hold only a part of a transaction that ran during it: "
-        + "raise the level with `cluster level 3`";
-
     private readonly CompactionLease _lease = new(retrying, time);
 
     /// <summary>The topics that have invalidated a cut. They are copied first after the next one.</summary>
@@ -40,7 +37,7 @@ internal sealed class BackupRunner(
     {
         for (var cuts = 1; ; cuts++)
         {
-            var cut = await new ClusterCutReader(retrying, time, note).ReadAsync(cancellationToken);
+            var cut = await new ClusterCutReader(retrying, time).ReadAsync(cancellationToken);
             var copy = await CopyAsync(cut, cancellationToken);
             var reason = copy.Conflicts.Concat(cuts < CutsForDeletions ? copy.Deletions : []).FirstOrDefault();
             if (reason is null || cuts == CutsMax)
@@ -50,10 +47,7 @@ internal sealed class BackupRunner(
             }
 
             note($"{reason}: continuing with the current end offsets");
-            if (cut.IsAtomic)
-            {
-                await _lease.AcquireAsync(cancellationToken);
-            }
+            await _lease.AcquireAsync(cancellationToken);
         }
     }
 
@@ -128,10 +122,8 @@ internal sealed class BackupRunner(
             [.. copy.Topics.OrderBy(static topic => topic.Saved.Name, StringComparer.Ordinal)])
         {
             // Copy the schema registry after the records, so that the backup includes every schema that its records refer to.
-            Registry = cut.Cluster.Level < 2
-                ? null
-                : await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
-            Warnings = [.. copy.Conflicts, .. copy.Deletions, .. copy.Omissions, .. cut.MayTearTransactions ? new[] { TornWarning } : []],
+            Registry = await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
+            Warnings = [.. copy.Conflicts, .. copy.Deletions, .. copy.Omissions],
         };
         await store.SaveAsync(manifest, cancellationToken);
         return manifest;

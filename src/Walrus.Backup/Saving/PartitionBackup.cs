@@ -25,7 +25,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
     /// <summary>After <see cref="RunAsync"/>: why the copy does not match the cut, or null if it does.</summary>
     public string? Conflict =>
         _truncatedAt is { } offset ? $"{Name} was truncated at offset {offset} during the backup"
-        : context.Cut.IsAtomic && _layout.CompactedEnd > _cut.Stable ? $"{Name} was compacted with newer records during the backup"
+        : _layout.CompactedEnd > _cut.Stable ? $"{Name} was compacted with newer records during the backup"
         : context.Cut.HasUnreadBelow(topic.Id, number, _layout.Start) ? $"{Deletion}, which is past a saved consumer offset"
         : topic.IsSchedule && Deletion is not null ? $"{Deletion}, and those records may have been pending"
         : null;
@@ -171,7 +171,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
         await context.Lease.RenewAsync(cancellationToken);
         var request = new BlockRequest(
             new TopicName(topic.Name), new TopicId(topic.Id), number, new SegmentNumber(segment.Number), offset - segment.Base,
-            PortableSegment.PieceBytesMax, SkipsHidden: context.Cut.Cluster.Level >= 2) { ReadsUncommitted = !segment.IsStable };
+            PortableSegment.PieceBytesMax, SkipsHidden: true) { ReadsUncommitted = !segment.IsStable };
         return await context.Retrying.RetryAsync(ReadAsync, cancellationToken);
 
         async Task<List<ReadBatch>?> ReadAsync(WalrusClient client)

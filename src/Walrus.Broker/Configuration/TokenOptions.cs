@@ -35,7 +35,7 @@ internal sealed record TokenOptions(Uri Issuer, string Audience, string UserClai
     public bool SeesAllGroups => GroupsClaims.Count > 0 && (Clients.Count > 0 || RequiredScope is not null);
 }
 
-/// <summary>Kinds of token that earlier releases accepted. From format level 4, the operator must allow them.</summary>
+/// <summary>Kinds of token that log in only if the operator allows them.</summary>
 [Flags]
 internal enum TokenRisks
 {

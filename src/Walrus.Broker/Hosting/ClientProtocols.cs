@@ -73,9 +73,6 @@ internal sealed partial class ClientProtocols(
                 case ClientProtocol.Kafka when !options.SpeaksKafka:
                     Log.KafkaIsOff(log);
                     break;
-                case ClientProtocol.Kafka when cluster.Part!.View.State.Level == FormatLevel.First:
-                    Log.LevelTooLow(log);
-                    break;
                 case ClientProtocol.Kafka when cluster.Part!.Mismatches.Suspension is not null:
                     break; // The client tries its next bootstrap address, which leads to the real cluster.
                 case ClientProtocol.Kafka:
@@ -172,12 +169,6 @@ internal sealed partial class ClientProtocols(
     {
         [LoggerMessage(1103, LogLevel.Warning, "Rejected a Kafka client: the Kafka protocol is disabled (--kafka)")]
         public static partial void KafkaIsOff(ILogger logger);
-
-        [LoggerMessage(
-            1104,
-            LogLevel.Warning,
-            "Rejected a Kafka client: the protocol needs format level 1. Upgrade all nodes, then run `walrus-cli cluster level 1`")]
-        public static partial void LevelTooLow(ILogger logger);
 
         [LoggerMessage(1105, LogLevel.Warning, "Rejected a TLS client: this node has no server certificate (--certs-dir)")]
         public static partial void SpeaksTls(ILogger logger);

@@ -88,9 +88,7 @@ internal static class NodeServices
         ClusterProtector protector = new(() => cluster.Part!.View.State.PeerAuthentication?.Accepted ?? []);
         return new HttpLogin(security, time)
         {
-            SignIn = options.ConsoleSignIn is { } client
-                ? new ConsoleSignIn(client, security, protector, () => cluster.Part!.View.State.Level, time)
-                : null,
+            SignIn = options.ConsoleSignIn is { } client ? new ConsoleSignIn(client, security, protector, time) : null,
         };
     }
 

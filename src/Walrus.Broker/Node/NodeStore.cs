@@ -66,7 +66,7 @@ internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngi
         PackCompression = options.PackCompression,
         Backend = options.JournalBackend,
         MayUseIoUring = options.MayUseIoUring,
-        Level = FormatLevel.First, // StoreFormatUpgrader raises it to the cluster's level.
+        Level = FormatLevel.Baseline, // For a new store. StoreFormatUpgrader raises every store to the cluster's level.
         RaisesLevel = false,
         Faults = options.Faults?.Disk,
         Time = time,

@@ -66,13 +66,13 @@ internal static class AccessMapper
     ];
 
     /// <summary>Converts a patch to changes of <paramref name="table"/>, or returns why the patch is invalid.</summary>
-    public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table, FormatLevel level)
+    public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table)
     {
         ImmutableArray<AccessChange>.Builder changes = ImmutableArray.CreateBuilder<AccessChange>();
         string? problem = null;
         foreach (UserPatch user in patch.Users ?? [])
         {
-            problem ??= Read(user, table.Users.GetValueOrDefault(user.Name), level, changes);
+            problem ??= Read(user, table.Users.GetValueOrDefault(user.Name), changes);
         }
 
         foreach (string name in patch.DropUsers ?? [])
@@ -80,10 +80,10 @@ internal static class AccessMapper
             // A user who logs in with a certificate or token may have grants but no entry in the user table.
             bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.IsOfUser(name)));
             problem ??= isKnown ? null : $"user {name} does not exist";
-            changes.AddRange(AccessChanges.DeleteUser(table, name, level));
+            changes.Add(new RevokeUser(name));
         }
 
-        changes.AddRange((patch.RevokedUsers ?? []).SelectMany(name => AccessChanges.DeleteUser(table, name, level)));
+        changes.AddRange((patch.RevokedUsers ?? []).Select(static name => new RevokeUser(name)));
         foreach ((GrantDocument grant, bool isNew) in (patch.Grants ?? []).Select(grant => (grant, true))
             .Concat((patch.DropGrants ?? []).Select(grant => (grant, false))))
         {
@@ -120,7 +120,7 @@ internal static class AccessMapper
 
     public static string Describe(Operation operation, ResourceKind resource, string name) => $"{Word(operation)} {Word(resource)} {name}";
 
-    private static string? Read(UserPatch patch, User? known, FormatLevel level, ImmutableArray<AccessChange>.Builder changes)
+    private static string? Read(UserPatch patch, User? known, ImmutableArray<AccessChange>.Builder changes)
     {
         if (patch.LoginBy is not null && patch.Name.Contains(':', StringComparison.Ordinal))
         {
@@ -144,11 +144,6 @@ internal static class AccessMapper
         if (patch.LoginBy == "password" && (patch.Credentials?.Count ?? user.Credentials.Length) == 0)
         {
             return $"user {patch.Name} has no password; give it one first";
-        }
-
-        if (loginBy != LoginBy.Password && level < FormatLevel.Five)
-        {
-            return $"limiting the logins of {patch.Name} needs format level 5; upgrade every node, and run `walrus-cli cluster level 5`";
         }
 
         user = user with

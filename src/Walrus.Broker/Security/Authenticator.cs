@@ -120,7 +120,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             Expires = token.Ends,
             Groups = _groups.Intern(token.Groups),
             DisplayName = token.DisplayName,
-            Lookalike = tokens is null ? null : TokenPolicy.FindLookalike(token.User, state().Level, tokens.Options, CertificateRules),
+            Lookalike = tokens is null ? null : TokenPolicy.FindLookalike(token.User, tokens.Options, CertificateRules),
         };
         if (FindConflict(session, token.User, terms) is { } conflict)
         {
@@ -144,13 +144,12 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             return (null, failure);
         }
 
-        (string? problem, string? warning) = TokenPolicy.Check(valid.Value, state().Access, state().Level, tokens.Options);
-        if (problem is not null)
+        if (TokenPolicy.FindProblem(valid.Value, state().Access, tokens.Options) is { } problem)
         {
             return (null, new LoginFailure(problem));
         }
 
-        TokenWarnings!.Add(valid.Value, warning, state());
+        TokenWarnings!.Add(valid.Value, state());
         return (valid, null);
     }
 

@@ -9,33 +9,27 @@ internal static class TokenPolicy
     /// <summary>What makes a group deny unavoidable.</summary>
     public const string GroupDenyFix = "start every node with --token-groups-claim, and with --token-client or --token-scope";
 
-    /// <summary>Returns the reason for rejecting the token, or a warning about accepting it, or neither.</summary>
-    public static (string? Problem, string? Warning) Check(ValidatedToken token, AccessTable table, FormatLevel level, TokenOptions options)
+    /// <summary>Returns the reason for rejecting the token, or null.</summary>
+    public static string? FindProblem(ValidatedToken token, AccessTable table, TokenOptions options)
     {
         if (table.Rules.HasGroupDeny && !options.SeesAllGroups && (options.GroupsClaims.Count == 0 || token.AbsentClaims.Count > 0))
         {
-            return ($"a grant denies a group, but this node cannot tell all groups of the token; {GroupDenyFix}", null);
+            return $"a grant denies a group, but this node cannot tell all groups of the token; {GroupDenyFix}";
         }
 
         TokenRisks risks = token.Risks & ~options.AllowedRisks;
-        string? problem =
-            risks.HasFlag(TokenRisks.IdTokens) ? "the token is an ID token; send an access token, or set --token-allow id-tokens"
-            : risks.HasFlag(TokenRisks.UnverifiedEmail)
-                ? $"the token's email {TokenClaims.Quote(token.User)} is not verified; verify it, or set --token-allow unverified-email"
-            : null;
-        if (problem is not null)
+        if (risks.HasFlag(TokenRisks.IdTokens))
         {
-            return level >= FormatLevel.Four ? (problem, null) : (null, $"format level 4 will reject it: {problem}");
+            return "the token is an ID token; send an access token, or set --token-allow id-tokens";
         }
 
-        SubjectLookalike? lookalike = SubjectLookalike.Of(token.User, rules: null, needsUser: !IsAssignedByProvider(options.UserClaim));
-        if (lookalike?.TakesGrantsIn(table) == true)
+        if (risks.HasFlag(TokenRisks.UnverifiedEmail))
         {
-            string posing = Explain(lookalike, table);
-            return level >= FormatLevel.Five ? (posing, null) : (null, $"format level 5 will reject it: {posing}");
+            return $"the token's email {TokenClaims.Quote(token.User)} is not verified; verify it, or set --token-allow unverified-email";
         }
 
-        return (null, null);
+        SubjectLookalike? lookalike = FindLookalike(token.User, options, rules: null);
+        return lookalike?.TakesGrantsIn(table) == true ? Explain(lookalike, table) : null;
     }
 
     /// <summary>Returns the policy that follows from a node's token flags. <paramref name="options"/> is null without an issuer.</summary>
@@ -51,8 +45,8 @@ internal static class TokenPolicy
         options is not null && !user.Credentials.IsEmpty && !ForLogins(options).AdmitsToken(user);
 
     /// <summary>Returns what a login must watch for if its name has the form of a subject. A grant can be added after the login.</summary>
-    public static SubjectLookalike? FindLookalike(string name, FormatLevel level, TokenOptions options, SubjectRules? rules) =>
-        SubjectLookalike.Of(name, rules, needsUser: level >= FormatLevel.Five && !IsAssignedByProvider(options.UserClaim));
+    public static SubjectLookalike? FindLookalike(string name, TokenOptions options, SubjectRules? rules) =>
+        SubjectLookalike.Of(name, rules, needsUser: !IsAssignedByProvider(options.UserClaim));
 
     /// <summary>Returns the reason for rejecting a token that would get a certificate's grants.</summary>
     public static string Explain(SubjectLookalike lookalike, AccessTable table)

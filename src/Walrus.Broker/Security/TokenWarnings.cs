@@ -10,19 +10,16 @@ internal sealed class TokenWarnings(JwtValidator tokens, AuditLog audit)
     private readonly Lock _lock = new();
     private readonly HashSet<string> _logged = [];
     private volatile string[]? _neverSeen;
-    private volatile string? _futureRejection;
 
     /// <summary>Notes an accepted token. Each distinct warning is logged once.</summary>
-    public void Add(ValidatedToken token, string? warning, ClusterMetadata state)
+    public void Add(ValidatedToken token, ClusterMetadata state)
     {
         lock (_lock)
         {
             _neverSeen = [.. token.AbsentClaims.Intersect(_neverSeen ?? token.AbsentClaims, StringComparer.Ordinal)];
-            warning ??= DescribeNeverSeen(state) is { } absent ? $"this node {absent}" : null;
-            if (warning is not null && _logged.Count < LoggedMax && _logged.Add(warning))
+            if (DescribeNeverSeen(state) is { } absent && _logged.Count < LoggedMax && _logged.Add(absent))
             {
-                audit.TokenAccepted(warning);
-                _futureRejection ??= TokenPolicy.Check(token, state.Access, FormatLevel.Four, tokens.Options).Problem;
+                audit.TokenAccepted($"this node {absent}");
             }
         }
     }
@@ -35,7 +32,6 @@ internal sealed class TokenWarnings(JwtValidator tokens, AuditLog audit)
         state.Access.Rules.HasGroupDeny && !tokens.Options.SeesAllGroups
             ? $"rejects tokens without groups, because a grant denies a group: {TokenPolicy.GroupDenyFix}"
             : null,
-        state.Level < FormatLevel.Four && _futureRejection is { } why ? $"has accepted a token that format level 4 rejects: {why}" : null,
     ];
 
     private string? DescribeNeverSeen(ClusterMetadata state) => _neverSeen is [var claim, ..] && state.Access.Rules.HasGroupDeny

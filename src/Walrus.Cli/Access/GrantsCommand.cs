@@ -139,7 +139,6 @@ internal static class GrantsCommand
             throw new CliException(ExitCode.Refused, useless);
         }
 
-        await GroupGrants.RequireSupportAsync(session.Client, grants, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Grants = grants }, cancellationToken);
         if (grants[0].IsGroup && await session.Client.GetIdentityAsync(cancellationToken).OrUnknownAsync() is { ReadsGroups: false })
         {

@@ -97,24 +97,8 @@ internal static class UsersCommand
         return ExitCode.Done;
     }
 
-    /// <summary>An older broker would ignore the limit, and report success.</summary>
-    private static async Task RequireLoginByAsync(CommandSession session, string user, CancellationToken cancellationToken)
-    {
-        var cluster = await session.Client.ClusterAsync(cancellationToken);
-        if ((cluster.Level ?? 0) < FormatLevel.Five.Value)
-        {
-            throw new CliException(
-                ExitCode.Refused, $"limiting the logins of {user} needs format level 5: upgrade every node, and run `cluster level 5`");
-        }
-    }
-
     private static async Task<ExitCode> ChangeAsync(CommandSession session, UserPatch user, CancellationToken cancellationToken)
     {
-        if (user.LoginBy is not (null or "password"))
-        {
-            await RequireLoginByAsync(session, user.Name, cancellationToken);
-        }
-
         var before = await FindAsync(session, user.Name, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Users = [user] }, cancellationToken);
         if (user.LoginBy == "token")

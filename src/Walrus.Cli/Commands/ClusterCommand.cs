@@ -158,15 +158,6 @@ internal static class ClusterCommand
     public static async Task<ExitCode> LevelAsync(CommandSession session, int? target, CancellationToken cancellationToken)
     {
         var cluster = await session.Client.ClusterAsync(cancellationToken);
-        if (cluster.Level == 1 && (target ?? LevelText.Possible(cluster)) >= 2)
-        {
-            await ListCompactedTopicsAsync(session, cancellationToken);
-        }
-
-        foreach (var warning in cluster.Warnings?.Where(static text => text.Contains("level 4 rejects", StringComparison.Ordinal)) ?? [])
-        {
-            session.Warn(warning);
-        }
 
         if (target < cluster.Level)
         {
@@ -189,20 +180,5 @@ internal static class ClusterCommand
 
         session.Output.WriteLine(LevelText.Of(cluster, session.Settings.Format));
         return ExitCode.Done;
-    }
-
-    /// <summary>
-    /// Warns about topics with <c>cleanup.policy=compact</c>. Format level 2 enables compaction, which deletes their superseded records.
-    /// </summary>
-    private static async Task ListCompactedTopicsAsync(CommandSession session, CancellationToken cancellationToken)
-    {
-        var names = from topic in (await session.Client.SaveAsync(cancellationToken)).Topics
-                    where topic.Kept.Split('\n').Any(static line => line.Split('=', ',') is ["cleanup.policy", .. var policies]
-                        && policies.Contains("compact", StringComparer.Ordinal))
-                    select topic.Name;
-        if (string.Join(", ", names) is { Length: > 0 } list)
-        {
-            session.Note($"level 2 enables log compaction, which permanently deletes superseded records in these topics: {list}");
-        }
     }
 }

@@ -14,7 +14,7 @@ namespace Walrus.Cli.Commands;
 internal sealed class ProduceCommand
 {
     private readonly Argument<string> _topic = Arguments.Topic();
-    private readonly Option<string[]> _key = RecordOptions.Key();
+    private readonly Option<string?> _key = RecordOptions.Key();
     private readonly Option<string[]> _headers = RecordOptions.Headers();
     private readonly Option<TimeSpan?> _retryFor = RecordOptions.RetryFor();
     private readonly Option<long?> _frameBytes = RecordOptions.FrameBytes();
@@ -116,7 +116,7 @@ internal sealed class ProduceCommand
         var convert = Converter(session, result);
         var keys = await _keys.CreateAsync(session, result, cancellationToken);
         var values = await _values.CreateAsync(session, result, cancellationToken);
-        if (keys is not null && result.GetValue(_delimiter) is null && result.GetValue(_key) is null or [])
+        if (keys is not null && result.GetValue(_delimiter) is null && result.GetValue(_key) is null)
         {
             throw new CliException(ExitCode.Usage, "--key-schema needs --key or --key-delimiter");
         }
@@ -202,7 +202,7 @@ internal sealed class ProduceCommand
 
     private Func<InputLine, InputRecord> Converter(CommandSession session, ParseResult result)
     {
-        var fixedKey = RecordOptions.KeyOf(result.GetValue(_key), session.Settings);
+        var fixedKey = RecordOptions.KeyOf(result.GetValue(_key));
         var headers = RecordOptions.HeadersOf(result.GetValue(_headers));
         var (partition, sendsTombstones) = ((int?)result.GetValue(_partition), result.GetValue(_tombstone));
         var delimiter = result.GetValue(_delimiter) is { } text ? Encoding.UTF8.GetBytes(text == @"\t" ? "\t" : text) : null;

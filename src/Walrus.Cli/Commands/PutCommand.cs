@@ -42,7 +42,7 @@ internal static class PutCommand
             var entry = new EntryData
             {
                 Value = bytes,
-                Key = RecordOptions.KeyOf(result.GetValue(key), session.Settings),
+                Key = RecordOptions.KeyOf(result.GetValue(key)),
                 Headers = RecordOptions.HeadersOf(result.GetValue(headers)),
             };
             return await RunAsync(session, result.GetRequiredValue(topic), entry, result.GetValue(retryFor), cancellationToken);
@@ -72,7 +72,7 @@ internal static class PutCommand
             await PartitionerCheck.WarnAsync(session, topic, state, cancellationToken);
         }
 
-        // A value without a key or headers uses the value-only overloads, which also work with brokers that accept only text.
+        // A value without a key or headers uses the value-only overloads, which also work with the original Walrus.
         var plain = entry is { Key: null, Headers.Count: 0 } ? entry.Value : null;
         if (retryFor is { } timeout)
         {

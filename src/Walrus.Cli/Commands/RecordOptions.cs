@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Commands;
 
@@ -11,12 +10,8 @@ internal static class RecordOptions
 {
     public static readonly TimeSpan RetryForDefault = TimeSpan.FromSeconds(30);
 
-    public static Option<string[]> Key() => new("--key", "-k")
-    {
-        Description = "Record key, which selects the partition. With --cert, a PEM key file's path acts as --tls-key (default: none)",
-        HelpName = "KEY",
-        Arity = ArgumentArity.OneOrMore,
-    };
+    public static Option<string?> Key() =>
+        new("--key", "-k") { Description = "Record key, which selects the partition (default: none)", HelpName = "KEY" };
 
     public static Option<string[]> Headers()
     {
@@ -42,13 +37,7 @@ internal static class RecordOptions
         NameRules.CharsMax + 16,
         FrameLimits.BytesMax);
 
-    public static ReadOnlyMemory<byte>? KeyOf(string[]? keys, CliSettings settings) =>
-        (keys ?? []).Where(key => settings.Security.Certificate is null || !PrivateKeyFile.Exists(key)).ToArray() switch
-        {
-            [] => default(ReadOnlyMemory<byte>?),
-            [var key] => Encoding.UTF8.GetBytes(key),
-            _ => throw new CliException(ExitCode.Usage, "--key: a record has only one key; pass the option once"),
-        };
+    public static ReadOnlyMemory<byte>? KeyOf(string? key) => key is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(key);
 
     public static KeyValuePair<string, ReadOnlyMemory<byte>?>[] HeadersOf(string[]? headers) =>
     [

@@ -35,20 +35,16 @@ internal static class TailCommand
         return command;
     }
 
-    /// <summary>Asks where the last records begin. Returns null with --from, or if the server lacks LIST-OFFSETS.</summary>
+    /// <summary>Asks where the last records begin. Returns null with --from.</summary>
     private static async Task<long?> FindLastRecordsAsync(CommandSession session, TailRequest request, CancellationToken cancellationToken)
     {
         var last = new LogPosition(LogPositionKind.End, Math.Min(request.Lines ?? LinesDefault, Offset.NumberMax));
-        try
-        {
-            return request.From is null
-                ? (await session.Client.ListOffsetsAsync(request.Topic, last, [request.Partition], cancellationToken))[0].Offset
-                : null;
-        }
-        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand)
+        if (request.From is not null)
         {
             return null;
         }
+
+        return (await session.Client.ListOffsetsAsync(request.Topic, last, [request.Partition], cancellationToken))[0].Offset;
     }
 
     private static async Task<ExitCode> RunAsync(

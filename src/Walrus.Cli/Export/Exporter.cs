@@ -50,7 +50,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
             return written;
         }
 
-        var options = new ReadOptions { Partition = partition, ReadAhead = ReadAhead.EntriesMax };
+        var options = new ReadOptions { Partition = partition };
         await foreach (var entry in session.Client.ReadAsync(topic, ReadFrom.Offset(extent.Start.Value), options, cancellationToken))
         {
             if (entry.Offset >= extent.End.Value)

@@ -17,17 +17,7 @@ internal sealed class GroupOperations(CommandSession session)
 
     public async Task<ExitCode> ListAsync(string? topic, CancellationToken cancellationToken)
     {
-        IReadOnlyList<GroupSummaryDocument> groups;
-        try
-        {
-            groups = await session.Client.ListGroupsAsync(topic, cancellationToken);
-        }
-        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand && topic is not null)
-        {
-            groups = [.. (await session.Client.GroupsAsync(topic, cancellationToken))
-                .Select(name => new GroupSummaryDocument(name, GroupKind.Native, State: null, Members: null, [topic]))];
-        }
-
+        var groups = await session.Client.ListGroupsAsync(topic, cancellationToken);
         if (IsJson)
         {
             var json = new JsonResults(session.Output);
@@ -141,28 +131,18 @@ internal sealed class GroupOperations(CommandSession session)
         return ExitCode.Done;
     }
 
-    /// <summary>
-    /// True if only a Kafka group has this name. False if the topic has a native group of that name, or if the broker is too old to
-    /// describe groups.
-    /// </summary>
+    /// <summary>True if only a Kafka group has this name. False if the topic has a native group of that name.</summary>
     public async Task<bool> IsKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
     {
-        try
+        var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
+        if (groups.Count > 1)
         {
-            var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
-            if (groups.Count > 1)
-            {
-                session.Note(
-                    $"'{group}' names a native group and a Kafka group. Only the native group is changed; pass --kind kafka to change the "
-                        + $"Kafka group");
-            }
+            session.Note(
+                $"'{group}' names a native group and a Kafka group. Only the native group is changed; pass --kind kafka to change the "
+                    + $"Kafka group");
+        }
 
-            return groups is [{ Kind: GroupKind.Kafka }];
-        }
-        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand)
-        {
-            return false;
-        }
+        return groups is [{ Kind: GroupKind.Kafka }];
     }
 
     /// <summary>Warns a native consumer whose group has the name of a Kafka group.</summary>

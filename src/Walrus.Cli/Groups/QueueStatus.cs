@@ -8,17 +8,13 @@ namespace Walrus.Cli.Groups;
 /// <summary>Adds a queue's dead letters and failed records to <c>groups describe</c>.</summary>
 internal static class QueueStatus
 {
-    /// <summary>Returns null if there is nothing to report, or if the broker is too old. Warns if the request fails.</summary>
+    /// <summary>Returns null if there is nothing to report. Warns if the request fails.</summary>
     public static async Task<QueueStatusDocument?> FindAsync(CommandSession session, string topic, string group, CancellationToken token)
     {
         try
         {
             QueueStatusDocument status = await session.Client.DescribeQueueAsync(topic, group, token);
             return status is { IsPaused: false, DeadLetters: null, Retries: [] } ? null : status;
-        }
-        catch (ServerErrorException older) when (older.Code == ServerErrorCode.UnknownCommand)
-        {
-            return null;
         }
         catch (WalrusException failure)
         {

@@ -57,7 +57,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
 
     /// <summary>
     /// Sends the lines of a batch from the index <paramref name="first"/>, and throws at the first failure. It can then be called again.
-    /// Uses PUT, which can leave gaps, for several partitions, for older brokers, and for lines that are too long for a producer's batch.
+    /// Uses PUT, which can leave gaps, for several partitions, and for lines that are too long for a producer's batch.
     /// </summary>
     public async Task SendLinesAsync(LineBatch batch, int first, bool hasOnePartition, CancellationToken cancellationToken)
     {
@@ -71,10 +71,9 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
                 await ProduceAsync(_ => lines, PutLine, static (_, _) => ValueTask.CompletedTask, cancellationToken);
                 return;
             }
-            catch (ServerErrorException rejected)
-                when (rejected.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidFrameLength)
+            catch (ServerErrorException rejected) when (rejected.Code == ServerErrorCode.InvalidFrameLength)
             {
-                _takesPutsOnly = true; // The broker lacks PRODUCE, or its frame limit is smaller than a batch.
+                _takesPutsOnly = true; // The broker's frame limit is smaller than a batch.
             }
         }
 
@@ -229,7 +228,6 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         }
     }
 
-    /// <summary>Sends a line as text, which older brokers take too.</summary>
     private Task<ProducedEntry> PutLine(InputRecord input) =>
         Producer.PutAsync(topic, input.Line.Bytes, PutTarget.Partition(0), CancellationToken.None);
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Security.Cryptography;
 using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
@@ -24,12 +23,11 @@ internal sealed class LoginOptions
         Text("--cert", "FILE", "PEM file of the client certificate. Enables TLS (default: WALRUS_CERT)");
     private readonly Option<string?> _tlsKey =
         Text("--tls-key", "FILE", "PEM file of the client certificate's private key (default: WALRUS_KEY, or the --cert file)");
-    private readonly Option<string?> _key = Text("--key", "FILE", "Older name of --tls-key (default: use --tls-key)");
 
     /// <summary>Adds the options to the root command. Subcommands inherit them.</summary>
     public void AddTo(RootCommand root)
     {
-        foreach (Option option in new Option[] { _user, _password, _token, _tls, _authorities, _certificate, _tlsKey, _key })
+        foreach (Option option in new Option[] { _user, _password, _token, _tls, _authorities, _certificate, _tlsKey })
         {
             root.Options.Add(option);
         }
@@ -41,16 +39,6 @@ internal sealed class LoginOptions
     public ClientSecurity Read(ParseResult result, CliContext context, ClientSecurity address)
     {
         var security = Resolve(result, context, address);
-        if (result.GetValue(_key) is { } key && security.Certificate is null)
-        {
-            if (result.CommandResult.Command.Name is "consume" or "tail" or "get" or "fetch" or "export" && key != "" && !File.Exists(key))
-            {
-                throw new CliException(
-                    ExitCode.Usage, "--key is the TLS key file of --cert: to select records by key, use `consume --record-key KEY`");
-            }
-
-            context.Console.Warn("--key is ignored without --cert: it names a TLS key file, not a record key");
-        }
 
         if (result.GetValue(_tlsKey) is not null && security.Certificate is null)
         {
@@ -88,8 +76,7 @@ internal sealed class LoginOptions
             var (authorities, certificate) = (Said(_authorities, "WALRUS_CA"), Said(_certificate, "WALRUS_CERT"));
             if (authorities is not null || certificate is not null)
             {
-                security = security.WithFiles(
-                    authorities, certificate, result.GetValue(_tlsKey) ?? ShadowedKey(result) ?? Said(_key, "WALRUS_KEY"));
+                security = security.WithFiles(authorities, certificate, Said(_tlsKey, "WALRUS_KEY"));
             }
 
             if (Said(_token, "WALRUS_TOKEN_FILE") is { } token)
@@ -118,16 +105,6 @@ internal sealed class LoginOptions
             throw new CliException(ExitCode.Usage, fault.Message);
         }
     }
-
-    /// <summary>
-    /// Finds the TLS key path among a subcommand's <c>--key</c> values. <c>put</c> uses <c>--key</c> for the record key, which hides the
-    /// global TLS option of the same name.
-    /// </summary>
-    private string? ShadowedKey(ParseResult result) => result.CommandResult.Children.OfType<OptionResult>()
-        .Where(given => given.Option != _key && given.Option.Name == _key.Name)
-        .SelectMany(static given => given.Tokens)
-        .Select(static token => token.Value)
-        .FirstOrDefault(PrivateKeyFile.Exists);
 
     private static string? Password(string? file, CliContext context, string user, bool isNeeded)
     {

@@ -14,7 +14,6 @@ internal sealed class AclCopier(KafkaSource source, RetryingClient target, Actio
     {
         // Deny entries go first, so that an interrupted copy grants nothing that the source denies.
         var missing = (await FindMissingAsync(cancellationToken)).OrderByDescending(static grant => grant.IsDenied).ToArray();
-        await GroupGrants.RequireSupportAsync(target.Client, missing, cancellationToken);
         foreach (var grants in missing.Chunk(AccessChange.ChangesMax))
         {
             await target.RetryAsync(client => client.ChangeAccessAsync(new() { Grants = grants }, cancellationToken), cancellationToken);

@@ -59,7 +59,7 @@ internal static class MirrorPromotion
         List<SourceGroup>? readers = null;
         try
         {
-            foreach (var topic in list.Level < FormatLevel.Four.Value ? [] : list.Topics)
+            foreach (var topic in list.Topics)
             {
                 long?[] starts = [.. topic.Starts!.Select(static start => (long?)start)];
                 if (await DifferenceFinder.FindOvertakenAsync(target, topic, starts, [], cancellationToken) is not [])

@@ -7,10 +7,10 @@ internal sealed record TailRequest(string Topic, int Partition, long? From, long
 internal readonly record struct TailRange(Offset First, long Count, bool IsPastEnd)
 {
     /// <summary>
-    /// Selects the last entries, or those from the requested offset. A deleted offset is clamped to the log start. Without
-    /// <paramref name="lastRecordsAt"/> from the broker, each offset counts as a record.
+    /// Selects the last entries, or those from the requested offset. A deleted offset is clamped to the log start.
+    /// <paramref name="lastRecordsAt"/> is where the last entries begin, unless the request names an offset.
     /// </summary>
-    public static TailRange Decide(TailRequest request, TopicExtent extent, long linesDefault, long? lastRecordsAt = null)
+    public static TailRange Decide(TailRequest request, TopicExtent extent, long linesDefault, long? lastRecordsAt)
     {
         if (request.From is { } from)
         {
@@ -21,7 +21,7 @@ internal readonly record struct TailRange(Offset First, long Count, bool IsPastE
         }
 
         var last = Math.Min(request.Lines ?? linesDefault, extent.Count);
-        var begin = lastRecordsAt is { } at ? Offset.Max(new Offset(at), extent.Start) : extent.End + -last;
+        var begin = Offset.Max(new Offset(lastRecordsAt!.Value), extent.Start);
         return new TailRange(begin, request.Follow ? long.MaxValue : last, IsPastEnd: false);
     }
 }

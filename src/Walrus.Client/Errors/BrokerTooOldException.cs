@@ -3,16 +3,14 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// The broker supports only UTF-8 values without keys, headers or timestamps. The request had no effect. To fix this, upgrade every node
-/// that runs version 0.1, then run <c>walrus-cli cluster level 1</c>.
+/// The broker is older than release 0.3, so the request was not sent. Only the commands of the original Walrus work with such a broker.
 /// </summary>
 public sealed class BrokerTooOldException : ServerErrorException
 {
     /// <summary>Creates the exception.</summary>
     public BrokerTooOldException()
         : base(
-            "This broker supports only text values. Keys, headers, timestamps and binary values need a broker version above 0.1 and "
-                + "cluster format level 1 (walrus-cli cluster level 1).",
+            "The broker is older than release 0.3, the oldest that this client supports. Upgrade the brokers first.",
             ServerErrorCode.UnknownCommand)
     {
     }

@@ -51,12 +51,6 @@ internal sealed class Delivery
     /// </summary>
     public bool IsToBeAcknowledged => Entry.Receipt != DeliveredEntry.NoReceipt;
 
-    /// <summary>True if the broker does not drop the entry after a failed attempt, whatever the delivery limit.</summary>
-    internal bool IsKept { get; init; }
-
-    /// <summary>True if the broker accepts a delay and a reason in a release.</summary>
-    internal bool IsFromLevelFive { get; init; }
-
     /// <summary>Acknowledges the entry, so that it is not redelivered. Returns false if it has already been redelivered.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
@@ -75,11 +69,11 @@ internal sealed class Delivery
     /// Sends the entry to the group's dead-letter topic, or drops it if there is none. Returns false if it has already been redelivered.
     /// </summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
-    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3. A retry is safe.</exception>
+    /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public Task<bool> RejectAsync(CancellationToken cancellationToken = default) => RejectAsync(reason: null, cancellationToken);
 
     /// <inheritdoc cref="RejectAsync(CancellationToken)"/>
-    /// <param name="reason">The dead letter's message. The broker stores up to 512 bytes of it, from format level 4.</param>
+    /// <param name="reason">The dead letter's message. The broker stores up to 512 bytes of it.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<bool> RejectAsync(string? reason, CancellationToken cancellationToken) =>
         (await _client.RejectAsync(_topic, _group, [Receipt], reason, cancellationToken).ConfigureAwait(false)).Late.Count == 0;

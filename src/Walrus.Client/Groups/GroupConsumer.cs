@@ -11,24 +11,9 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan UpgradeCheckInterval = TimeSpan.FromMinutes(1);
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
-    private ReceiveFeature _feature = FeatureOf(options);
-    private long _downgradedAt;
     private bool _hasPolled;
-
-    /// <summary>The optional words of a request, in the order of the format levels that added them. Each includes the earlier.</summary>
-    private enum ReceiveFeature
-    {
-        None,
-        Whole,
-        Keep,
-        Isolate,
-    }
-
-    /// <summary>False if the latest poll has found a cluster below format level 5.</summary>
-    public bool IsolatesSuspects => _feature >= ReceiveFeature.Isolate;
 
     public async IAsyncEnumerable<Delivery> ConsumeAsync(
         string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -83,23 +68,21 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
     {
         long asked = settings.TimeProvider.GetTimestamp();
-        (IReadOnlyList<DeliveredEntry> batch, EntryData?[]? whole) =
-            await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
+        GroupRequest poll = request with
+        {
+            IsWhole = options.IsWhole,
+            KeepsExhausted = options.IsForWorkers,
+            IsolatesSuspects = options.IsForWorkers,
+            Wait = options.Polled is null || _hasPolled ? request.Wait : TimeSpan.Zero, // An observer learns the first outcome at once.
+        };
+        IReadOnlyList<DeliveredEntry> batch = await PersistAsync(
+            receiving, () => receiving.ReadGroupAsync(kind, topic, poll, asking), cancellationToken).ConfigureAwait(false);
+        _hasPolled = true;
+        options.Polled?.Invoke(null);
         if (batch.Count > 0)
         {
             _pause.Reset();
-
-            // Skip an entry that was deleted before its key and headers could be loaded, instead of delivering it incomplete.
-            return
-            [
-                .. from index in Enumerable.Range(0, batch.Count)
-                   where whole is null || whole[index] is not null
-                   select new Delivery(client, topic, request.Group.Value, batch[index], whole?[index])
-                   {
-                       IsKept = _feature >= ReceiveFeature.Keep,
-                       IsFromLevelFive = _feature >= ReceiveFeature.Isolate,
-                   },
-            ];
+            return [.. batch.Select(entry => DeliveryOf(topic, request, entry))];
         }
 
         if (options.Follow && settings.TimeProvider.GetElapsedTime(asked) is var waited && (waited < PauseMin || waited < request.Wait / 2))
@@ -112,63 +95,23 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         return null;
     }
 
-    private static ReceiveFeature FeatureOf(GroupOptions options) => options switch
-    {
-        { IsForWorkers: true } => ReceiveFeature.Isolate,
-        { IsWhole: true } => ReceiveFeature.Whole,
-        _ => ReceiveFeature.None,
-    };
-
     /// <summary>
     /// Whether a retry is safe. RECEIVE can be retried even if its outcome is unknown, because unacknowledged entries are redelivered.
     /// </summary>
     private static bool MayPass(WalrusException failure, RequestKind kind) =>
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
 
-    private async Task<(IReadOnlyList<DeliveredEntry> Batch, EntryData?[]? Whole)> ReadAsync(
-        IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
+    private Delivery DeliveryOf(string topic, GroupRequest request, DeliveredEntry entry)
     {
-        IReadOnlyList<DeliveredEntry> batch;
-        if (options.IsForWorkers && settings.TimeProvider.GetElapsedTime(_downgradedAt) >= UpgradeCheckInterval)
+        if (!options.IsWhole)
         {
-            _feature = ReceiveFeature.Isolate;
+            return new Delivery(client, topic, request.Group.Value, entry);
         }
 
-        try
-        {
-            // An observer learns the outcome of the first poll at once.
-            TimeSpan wait = options.Polled is null || _hasPolled ? request.Wait : TimeSpan.Zero;
-            request = request with
-            {
-                IsWhole = _feature >= ReceiveFeature.Whole,
-                KeepsExhausted = _feature >= ReceiveFeature.Keep,
-                IsolatesSuspects = IsolatesSuspects,
-                Wait = wait,
-            };
-            batch = await PersistAsync(receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (ServerErrorException older) when (request.IsWhole && older.Code == ServerErrorCode.InvalidRequest)
-        {
-            _feature--;
-            _downgradedAt = settings.TimeProvider.GetTimestamp();
-            return await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
-        }
-
-        _hasPolled = true;
-        options.Polled?.Invoke(null);
-        if (request.IsWhole)
-        {
-            EntryData[] records = [.. batch.Select(static entry => RecordBatchReader.TryRead(entry.Payload) is [var record]
-                ? EntryData.Of(record)
-                : throw new ProtocolViolationException($"The broker's record at offset {entry.Offset} is malformed."))];
-            return ([.. batch.Zip(records, static (entry, record) => entry with { Payload = record.Value.GetValueOrDefault() })], records);
-        }
-
-        return (batch, options.IsWhole && batch.Count > 0
-            ? await PersistAsync(receiving, () => FullEntryLoader.ReadAsync(receiving, new(topic), batch, asking), cancellationToken)
-                .ConfigureAwait(false)
-            : null);
+        EntryData data = RecordBatchReader.TryRead(entry.Payload) is [var record]
+            ? EntryData.Of(record)
+            : throw new ProtocolViolationException($"The broker's record at offset {entry.Offset} is malformed.");
+        return new Delivery(client, topic, request.Group.Value, entry with { Payload = data.Value.GetValueOrDefault() }, data);
     }
 
     /// <summary>Retries transient failures, switching servers between attempts.</summary>

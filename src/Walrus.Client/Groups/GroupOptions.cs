@@ -15,10 +15,7 @@ internal sealed record GroupOptions
     /// </summary>
     public int? BatchEntries { get; init; }
 
-    /// <summary>
-    /// Whether to also load keys, headers and timestamps into <see cref="Delivery.Data"/>. Below format level 3, this costs a second
-    /// request, and an entry that retention deletes between the two is skipped. Version 0.1 brokers return only values.
-    /// </summary>
+    /// <summary>Whether to also load keys, headers and timestamps into <see cref="Delivery.Data"/>.</summary>
     public bool IsWhole { get; init; }
 
     /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>
@@ -37,8 +34,7 @@ internal sealed record GroupOptions
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Requests <see cref="Protocol.GroupRequest.KeepsExhausted"/> and <see cref="Protocol.GroupRequest.IsolatesSuspects"/> from brokers
-    /// that support them.
+    /// Requests <see cref="Protocol.GroupRequest.KeepsExhausted"/> and <see cref="Protocol.GroupRequest.IsolatesSuspects"/>.
     /// </summary>
     internal bool IsForWorkers { get; init; }
 

@@ -9,7 +9,7 @@ internal readonly record struct LogEntry(int Segment, long Index, int Partition,
 {
     private readonly EntryData? _data;
 
-    /// <summary>The value, key, headers and timestamp. Version 0.1 brokers return only the value.</summary>
+    /// <summary>The value, key, headers and timestamp.</summary>
     public EntryData Data
     {
         get => _data ?? new EntryData(Payload);

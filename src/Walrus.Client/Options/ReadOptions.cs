@@ -3,10 +3,7 @@ namespace Walrus.Client;
 /// <summary>Options for <see cref="WalrusClient.ReadAsync"/>.</summary>
 internal sealed record ReadOptions
 {
-    /// <summary>Default number of entries that a reader prefetches.</summary>
-    internal const int AheadEntriesDefault = 256;
-
-    /// <summary>The partition to read. Default: 0. Other partitions require a broker that reports them in STATE.</summary>
+    /// <summary>The partition to read. Default: 0.</summary>
     public int Partition { get; init; }
 
     /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>
@@ -17,9 +14,6 @@ internal sealed record ReadOptions
     /// dead connection.
     /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
-
-    /// <summary>The maximum number of prefetched entries. Large entries reduce it, to limit memory.</summary>
-    public int ReadAhead { get; init; } = AheadEntriesDefault;
 
     /// <summary>
     /// The initial poll delay when following. It doubles after each empty poll and resets after an entry. Default: 10 ms.

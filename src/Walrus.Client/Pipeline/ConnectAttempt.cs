@@ -31,20 +31,21 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
     /// <exception cref="OperationCanceledException">The attempt timed out or was stopped.</exception>
     public async Task<Wire> RunAsync(ServerAddress address, Wire? probed)
     {
-        if (probed is not null && _options.Security.Certificate is null)
+        // A certificate needs a new handshake.
+        if (probed is not null && _options.Security.Certificate is null
+            && await TryOpenAsync(probed, greets: true, leavesEarly: false).ConfigureAwait(false))
         {
-            _ = await TryOpenAsync(probed, greets: false).ConfigureAwait(false);
             return probed;
         }
 
-        probed?.Dispose(); // A certificate needs a new handshake.
+        probed?.Dispose();
         IPEndPoint[] endpoints = await ResolveAsync(address).ConfigureAwait(false);
-        bool greets = NeedsGreeting(endpoints);
+        bool leavesEarly = MayLeaveEarly(endpoints);
         foreach (IPEndPoint endpoint in endpoints[..^1])
         {
             try
             {
-                return await OpenAsync(address, endpoint, greets).ConfigureAwait(false);
+                return await OpenAsync(address, endpoint, leavesEarly).ConfigureAwait(false);
             }
             catch (SocketException)
             {
@@ -52,7 +53,7 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
             }
         }
 
-        return await OpenAsync(address, endpoints[^1], greets).ConfigureAwait(false);
+        return await OpenAsync(address, endpoints[^1], leavesEarly).ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -122,10 +123,10 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
     }
 
     /// <summary>
-    /// Whether the node must respond once before it gets requests. The kernel of a frozen node accepts connections, and a request that is
-    /// unsafe to repeat could not move to another node after it was sent.
+    /// Whether a late greeting is reason enough to move to another node. The kernel of a frozen node accepts connections, and a request
+    /// that is unsafe to repeat could not move after it was sent.
     /// </summary>
-    private bool NeedsGreeting(IPEndPoint[] endpoints)
+    private bool MayLeaveEarly(IPEndPoint[] endpoints)
     {
         bool isProducer = _options.AllServers is not null; // It can repeat all its requests.
         bool hasHandshake = _options.Security is { UseTls: true } or { Token: not null } or { User: not null, Password: not null };
@@ -139,23 +140,25 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
         return _options.Servers.Count > 1 || namesSeveralNodes;
     }
 
-    private async Task<Wire> OpenAsync(ServerAddress address, IPEndPoint endpoint, bool greets)
+    private async Task<Wire> OpenAsync(ServerAddress address, IPEndPoint endpoint, bool leavesEarly)
     {
         Wire wire = new(address, endpoint);
-        if (await TryOpenAsync(wire, greets).ConfigureAwait(false))
+        if (await TryOpenAsync(wire, greets: true, leavesEarly).ConfigureAwait(false))
         {
             return wire;
         }
 
         // The node is not silent. On a new connection, the first request gets its error, such as "too many connections".
         wire.Dispose();
-        return await OpenAsync(address, endpoint, greets: false).ConfigureAwait(false);
+        wire = new Wire(address, endpoint);
+        _ = await TryOpenAsync(wire, greets: false, leavesEarly: false).ConfigureAwait(false);
+        return wire;
     }
 
     /// <summary>Returns false if the greeting has made the connection unusable. Disposes <paramref name="wire"/> if it throws.</summary>
-    private async Task<bool> TryOpenAsync(Wire wire, bool greets)
+    private async Task<bool> TryOpenAsync(Wire wire, bool greets, bool leavesEarly)
     {
-        using SilenceWatch watch = new(_options, wire, this, greets);
+        using SilenceWatch watch = new(_options, wire, this, leavesEarly);
         Task<bool> opening = ConnectAndLogInAsync(wire, greets);
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Replacement = await watch.StopAsync().ConfigureAwait(false);
@@ -193,19 +196,26 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
             throw new LoginFailedException(wire.Address, $"the broker's certificate is not trusted ({cause})", untrusted);
         }
 
-        if (security.Token is { } token)
+        if (!greets)
         {
-            await Login.ShowAsync(wire, wire.Address, token, _cancel.Token).ConfigureAwait(false);
-        }
-        else if (security is { User: { } user, Password: { } password })
-        {
-            await Login.RunAsync(wire, wire.Address, user, password, _cancel.Token).ConfigureAwait(false);
-        }
-        else if (greets)
-        {
-            return await NodeProbe.GreetAsync(wire, _cancel.Token).ConfigureAwait(false);
+            await LogInAsync(wire).ConfigureAwait(false);
+            return true;
         }
 
+        if (await NodeProbe.GreetAsync(wire, _cancel.Token).ConfigureAwait(false) is not { } greeting)
+        {
+            return false;
+        }
+
+        await LogInAsync(wire).ConfigureAwait(false);
+        wire.IsTooOld = await ReleaseCheck.IsTooOldAsync(wire, greeting, _cancel.Token).ConfigureAwait(false);
         return true;
     }
+
+    private Task LogInAsync(Wire wire) => _options.Security switch
+    {
+        { Token: { } token } => Login.ShowAsync(wire, wire.Address, token, _cancel.Token),
+        { User: { } user, Password: { } password } => Login.RunAsync(wire, wire.Address, user, password, _cancel.Token),
+        _ => Task.CompletedTask,
+    };
 }

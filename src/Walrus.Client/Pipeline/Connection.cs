@@ -102,9 +102,14 @@ internal sealed class Connection : IWatchedConnection, IDisposable
                     return new IOException("switching to another server");
                 }
 
+                if (_wire.IsTooOld)
+                {
+                    _queue.RejectExtensions();
+                }
+
                 output.Clear();
                 ReadOnlyMemory<byte> borrowed =
-                    _isDraining ? default : _queue.TakeForWriting(output, WriteBytesTarget, _time.GetTimestamp());
+                    _isDraining ? default : _queue.TakeForWriting(output, WriteBytesTarget, _time.GetTimestamp(), _wire.IsTooOld);
                 if (output.WrittenBytes == 0 && borrowed.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -6,6 +7,17 @@ namespace Walrus.Client;
 /// <summary>Exchanges one small request and its response, on a connection that does not pipeline requests yet.</summary>
 internal static class FrameExchange
 {
+    /// <summary>Sends a command without arguments.</summary>
+    /// <exception cref="IOException">The connection ended.</exception>
+    public static async Task<Response> AskAsync(Wire wire, RequestKind kind, CancellationToken cancellationToken)
+    {
+        ArrayBufferWriter<byte> request = new();
+        FrameWriter.Write(request, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)));
+        byte[] body = await RunAsync(wire, request.WrittenMemory, cancellationToken).ConfigureAwait(false)
+            ?? throw new IOException("the broker closed the connection");
+        return ResponseParser.Parse(kind, new ReadOnlySequence<byte>(body));
+    }
+
     /// <summary>Returns the response's body, or null if the connection ends without a valid frame.</summary>
     public static async Task<byte[]?> RunAsync(Wire wire, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -56,26 +55,27 @@ internal static class NodeProbe
     }
 
     /// <summary>
-    /// Waits until the node reacts on a new connection. Returns false if it may have closed that connection, or is not a broker.
+    /// Waits until the node reacts on a new connection. Returns null if it may have closed that connection, or is not a broker.
     /// </summary>
-    public static async Task<bool> GreetAsync(Wire wire, CancellationToken cancellationToken)
+    public static async Task<Response?> GreetAsync(Wire wire, CancellationToken cancellationToken)
     {
         Response response;
         try
         {
-            response = await AskAsync(wire, cancellationToken).ConfigureAwait(false);
+            response = await FrameExchange.AskAsync(wire, RequestKind.WhoAmI, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception closed) when (closed is IOException or SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        catch (Exception closed)
+            when (closed is IOException or AuthenticationException or SocketException { SocketErrorCode: SocketError.ConnectionReset })
         {
-            return false;
+            return null;
         }
 
         if (response.Kind == ResponseKind.Error)
         {
-            return ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.UnknownCommand;
+            return ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.UnknownCommand ? response : null;
         }
 
-        return response.Kind != ResponseKind.Malformed;
+        return response.Kind == ResponseKind.Malformed ? null : response;
     }
 
     private static async Task<Response> ExchangeAsync(Wire wire, WalrusClientOptions options, CancellationToken cancellationToken)
@@ -83,16 +83,7 @@ internal static class NodeProbe
         // A client certificate would log the probe in, and each login is audited.
         ClientSecurity anonymous = options.Security with { Certificate = null };
         await wire.ConnectAsync(options.RequestTimeout, anonymous, cancellationToken).ConfigureAwait(false);
-        return await AskAsync(wire, cancellationToken).ConfigureAwait(false);
-    }
-
-    private static async Task<Response> AskAsync(Wire wire, CancellationToken cancellationToken)
-    {
-        ArrayBufferWriter<byte> request = new();
-        FrameWriter.Write(request, "WHOAMI"u8);
-        byte[] body = await FrameExchange.RunAsync(wire, request.WrittenMemory, cancellationToken).ConfigureAwait(false)
-            ?? throw new IOException("the broker closed the connection");
-        return ResponseParser.Parse(RequestKind.WhoAmI, new ReadOnlySequence<byte>(body));
+        return await FrameExchange.AskAsync(wire, RequestKind.WhoAmI, cancellationToken).ConfigureAwait(false);
     }
 
     private static bool AcceptsClients(Response response) =>

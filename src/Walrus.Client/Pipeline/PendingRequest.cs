@@ -47,6 +47,10 @@ internal abstract class PendingRequest
             or RequestKind.ResetOffsets or RequestKind.DeleteGroup or RequestKind.DeleteOffsets or RequestKind.RetryDeadLetters
             or RequestKind.DiscardDeadLetters or RequestKind.UnblockRecord);
 
+    /// <summary>True for the commands of the original Walrus, which every broker has.</summary>
+    public bool IsOriginal =>
+        Kind is RequestKind.Register or RequestKind.Put or RequestKind.Get or RequestKind.Fetch or RequestKind.State or RequestKind.Metrics;
+
     /// <summary>True when all of the request's frames have been written.</summary>
     public abstract bool IsWritten { get; }
 
@@ -122,10 +126,6 @@ internal abstract class PendingRequest
     protected WalrusException FailureOf(in Answer answer)
     {
         ServerErrorException error = ServerErrorException.Of(answer.ErrorMessage);
-        if (Kind is RequestKind.Append or RequestKind.Read && error.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidUtf8)
-        {
-            return new BrokerTooOldException();
-        }
 
         return error.Code is ServerErrorCode.OutcomeUnknown or ServerErrorCode.UnknownProducer
             ? new OutcomeUnknownException($"{Description}: {error.Message}", error)

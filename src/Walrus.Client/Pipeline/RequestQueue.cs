@@ -81,13 +81,13 @@ internal sealed class RequestQueue
 
     /// <summary>
     /// Serializes queued requests until <paramref name="bytesTarget"/> or the in-flight limit is reached. Serialized requests count as
-    /// sent.
+    /// sent. With <paramref name="isOriginalOnly"/>, it stops at a request that <see cref="RejectExtensions"/> would fail.
     /// </summary>
     /// <returns>
     /// A frame in the caller's memory (<see cref="PendingRequest.BorrowedFrame"/>) to send after the output buffer, or empty if there is
     /// none.
     /// </returns>
-    public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now)
+    public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now, bool isOriginalOnly = false)
     {
         lock (_lock)
         {
@@ -102,7 +102,8 @@ internal sealed class RequestQueue
                     continue;
                 }
 
-                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget || !borrowed.IsEmpty)
+                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget || !borrowed.IsEmpty
+                    || (isOriginalOnly && !request.IsOriginal))
                 {
                     break;
                 }
@@ -296,6 +297,29 @@ internal sealed class RequestQueue
 
         Break(static request => request.IsRepeatable, failureOf);
         FailWaiting(rejection);
+    }
+
+    /// <summary>Fails the waiting requests that the original Walrus does not have.</summary>
+    public void RejectExtensions()
+    {
+        List<PendingRequest> rejected = [];
+        lock (_lock)
+        {
+            for (int i = 0; i < _waiting.Count; i++)
+            {
+                if (_waiting[i] is { IsSettled: false, IsOriginal: false } request)
+                {
+                    rejected.Add(request);
+                }
+            }
+
+            foreach (PendingRequest request in rejected)
+            {
+                Settle(request, new BrokerTooOldException());
+            }
+        }
+
+        Publish(rejected);
     }
 
     /// <summary>Fails all requests that wait to be sent.</summary>

@@ -21,6 +21,9 @@ internal sealed class Wire(ServerAddress address, IPEndPoint endpoint) : IDispos
 
     public IPEndPoint Endpoint => endpoint;
 
+    /// <summary>The result of the <see cref="ReleaseCheck"/>.</summary>
+    public bool IsTooOld { get; set; }
+
     /// <summary>True once the TCP handshake is complete.</summary>
     public bool IsEstablished => _isEstablished;
 

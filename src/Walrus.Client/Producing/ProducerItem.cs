@@ -12,7 +12,7 @@ internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long
 
     public long Deadline { get; } = deadline;
 
-    /// <summary>True for a plain UTF-8 value, which version 0.1 brokers also accept.</summary>
+    /// <summary>True for a plain UTF-8 value, which PRODUCE can send without a record batch.</summary>
     public bool IsText { get; init; }
 
     /// <summary>The approximate serialized size.</summary>

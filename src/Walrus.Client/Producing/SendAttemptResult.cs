@@ -37,8 +37,7 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, Wa
             new SendAttemptResult(SendAttemptOutcome.NotNow, cause),
         OutcomeUnknownException { InnerException: ServerErrorException { Code: ServerErrorCode.UnknownProducer } } =>
             new SendAttemptResult(SendAttemptOutcome.OutOfOrder, cause),
-        _ when cause is BrokerTooOldException || BatchRejection.IsCausedByRecords(cause) =>
-            new SendAttemptResult(SendAttemptOutcome.InvalidRecords, cause),
+        _ when BatchRejection.IsCausedByRecords(cause) => new SendAttemptResult(SendAttemptOutcome.InvalidRecords, cause),
         ServerErrorException error => new SendAttemptResult(Classify(error.Code), cause),
         _ => new SendAttemptResult(SendAttemptOutcome.Unknown, cause),
     };

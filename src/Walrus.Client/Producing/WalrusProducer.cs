@@ -74,7 +74,6 @@ internal sealed class WalrusProducer : IAsyncDisposable
     /// The entry is too long for a request, a header's name has a lone surrogate, or the topic name is invalid.
     /// </exception>
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
-    /// <exception cref="BrokerTooOldException">The broker supports only text.</exception>
     /// <exception cref="WalrusException">The entry was not stored, or the outcome is unknown. See the remarks of this class.</exception>
     public Task<ProducedEntry> PutAsync(
         string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)

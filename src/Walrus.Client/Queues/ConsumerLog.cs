@@ -42,13 +42,6 @@ internal static partial class ConsumerLog
     public static partial void CannotRunAlone(this ILogger log, string topic, string group, int partition, long offset);
 
     [LoggerMessage(
-        36,
-        LogLevel.Warning,
-        "The cluster is below format level 5, so a record of topic {Topic} that crashes this process can send healthy records of group "
-            + "{Group} to the dead letters. Upgrade all nodes, and run `walrus-cli cluster level 5`")]
-    public static partial void CannotIsolate(this ILogger log, string topic, string group);
-
-    [LoggerMessage(
         37,
         LogLevel.Warning,
         "The consumer of {Topic} in group {Group} stopped before the broker responded. Unconfirmed records are delivered again when "

@@ -18,7 +18,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
     {
         try
         {
-            return delivery is { IsKept: true, Count: > QueuePolicy.DeliveryLimitMin }
+            return delivery.Count > QueuePolicy.DeliveryLimitMin
                 && await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false)
                     is { HasDeadLetterTopic: false } policy
                 && delivery.Count > policy.DeliveryLimit;

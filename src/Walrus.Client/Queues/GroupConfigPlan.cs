@@ -103,7 +103,7 @@ internal sealed class GroupConfigPlan
 
     private static string? Milliseconds(TimeSpan? time) => time?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
 
-    /// <summary>Below format level 5, a group has no list. The client's own defaults can still be recognized.</summary>
+    /// <summary>A group that was configured below format level 5 has no list. The client's own defaults can still be recognized.</summary>
     private List<string> FindOwned()
     {
         if (_stored.TryGetValue(DeclaredConfigs, out string? listed))

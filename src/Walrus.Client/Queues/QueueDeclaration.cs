@@ -39,10 +39,6 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         return settings with { OrdersByKey = plan.OrdersByKey, IsKnownUnordered = !plan.OrdersByKey };
     }
 
-    private static bool IsAboutOrder(string rejection) =>
-        rejection.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
-        || rejection.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal);
-
     private string SetupAdvice(ConsumerSettings settings) =>
         $"An operator can set the queue up with `walrus-cli groups create-queue {settings.Topic} {settings.Group} --worker "
             + $"{client.User ?? "USER"}`.";
@@ -112,10 +108,6 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             {
                 problem += $" The consumer needs {configs}. {SetupAdvice(settings)}";
             }
-            else if (IsAboutOrder(rejected.Message))
-            {
-                problem += " OrderByKey needs a cluster at format level 4.";
-            }
 
             if (plan.HasRequiredChanges)
             {
@@ -133,15 +125,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         {
             [GroupConfigPlan.DeclaredConfigs] = plan.OwnedAfterChanges,
         };
-        try
-        {
-            _ = await client.ConfigureGroupAsync(group, listed, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ServerErrorException older) when (older.Message.Contains(GroupConfigPlan.DeclaredConfigs, StringComparison.Ordinal))
-        {
-            // The cluster is below format level 5.
-            _ = await client.ConfigureGroupAsync(group, plan.Changes, cancellationToken).ConfigureAwait(false);
-        }
+        _ = await client.ConfigureGroupAsync(group, listed, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ReadConfigsAsync(ConsumerSettings settings, CancellationToken cancellationToken)
@@ -153,9 +137,9 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         catch (ServerErrorException rejected) when (!rejected.IsTransient)
         {
             string fix = rejected.Code == ServerErrorCode.AccessDenied
-                ? $"A consumer needs the describe-configs grant on its group. {SetupAdvice(settings)}"
-                : "Queues need a cluster at format level 3 or higher.";
-            throw new QueueSetupException($"The configs of group {settings.Group} cannot be checked: {rejected.Message}. {fix}", rejected);
+                ? $" A consumer needs the describe-configs grant on its group. {SetupAdvice(settings)}"
+                : "";
+            throw new QueueSetupException($"The configs of group {settings.Group} cannot be checked: {rejected.Message}.{fix}", rejected);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -17,37 +16,8 @@ internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic)
     /// <exception cref="WalrusException">The request failed.</exception>
     public static async Task<QueuePolicy> FindAsync(WalrusClient client, string topic, string group)
     {
-        QueueDocument? queue;
-        try
-        {
-            queue = (await client.DescribeGroupAsync(group, topic).ConfigureAwait(false))
-                .FirstOrDefault(static found => found.Queue is not null)?.Queue;
-        }
-        catch (ServerErrorException older) when (older.Code == ServerErrorCode.UnknownCommand)
-        {
-            return None;
-        }
-
-        return queue switch
-        {
-            null => None,
-            { DeliveryLimit: { } limit } => new(limit == 0 ? null : limit, queue.HasDeadLetterTopic),
-            _ => await EstimateAsync(client, group, queue.HasDeadLetterTopic).ConfigureAwait(false),
-        };
-    }
-
-    /// <summary>An older broker does not report the limit. The estimate is never too high if the broker would drop records.</summary>
-    private static async Task<QueuePolicy> EstimateAsync(WalrusClient client, string group, bool hasDeadLetterTopic)
-    {
-        try
-        {
-            IReadOnlyDictionary<string, string> configs = await client.GetGroupConfigsAsync(group).ConfigureAwait(false);
-            string? limit = configs.GetValueOrDefault("share.delivery.count.limit");
-            return new(limit is null ? DeliveryLimitDefault : int.Parse(limit, CultureInfo.InvariantCulture), hasDeadLetterTopic);
-        }
-        catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
-        {
-            return new(hasDeadLetterTopic ? DeliveryLimitDefault : DeliveryLimitMin, hasDeadLetterTopic);
-        }
+        IReadOnlyList<GroupDetailDocument> groups = await client.DescribeGroupAsync(group, topic).ConfigureAwait(false);
+        QueueDocument? queue = groups.FirstOrDefault(static found => found.Queue is not null)?.Queue;
+        return queue is null ? None : new(queue.DeliveryLimit == 0 ? null : queue.DeliveryLimit, queue.HasDeadLetterTopic);
     }
 }

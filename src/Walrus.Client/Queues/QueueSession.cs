@@ -39,7 +39,7 @@ internal sealed class QueueSession : IAsyncDisposable
         _requests = new(client, settings, log, _closed.Token);
         _failed = new(client, settings, client.Time, log);
         _outcomes = new(_held, _finished, _requests, Faults, client.Time);
-        _receiver = new(client, settings, _held, _outcomes, log);
+        _receiver = new(client, settings, _held, _outcomes);
         _receiving = ReceiveAsync();
         _timers.Add(RepeatAsync(settings.LockDuration / 3, () => _held.RenewAsync(_requests.RenewAsync)));
         Repeat(RecordReceiver.CheckInterval, _receiver.ReturnStale);
@@ -90,12 +90,7 @@ internal sealed class QueueSession : IAsyncDisposable
     /// <summary>Sends a record's outcome. A record without one returns to the queue.</summary>
     public void Finish(HeldRecord record)
     {
-        // A broker without `keep` also lacks the unused release, so prefetched records would lose attempts there.
-        if (record.Delivery.IsKept)
-        {
-            _held.Observe(_client.Time.GetElapsedTime(record.StartedAt));
-        }
-
+        _held.Observe(_client.Time.GetElapsedTime(record.StartedAt));
         HandlerResult result = record.Decision.Made ?? new(DeliveryOutcome.Cancel);
         if (result.Outcome == DeliveryOutcome.Accept)
         {

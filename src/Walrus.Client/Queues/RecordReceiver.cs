@@ -1,11 +1,10 @@
 using System.Threading.Channels;
-using Microsoft.Extensions.Logging;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
 
 /// <summary>Polls a queue while the session has capacity, and buffers the records for its workers. Thread-safe.</summary>
-internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings settings, HeldRecords held, OutcomeSender outcomes, ILogger log)
+internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings settings, HeldRecords held, OutcomeSender outcomes)
 {
     /// <summary>How often <see cref="ReturnStale"/> should be called.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
@@ -54,7 +53,6 @@ internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings setti
         using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, client.Time);
         using CancellationTokenRegistration deadline = stopping.Register(
             () => abandon.CancelAfter(connection.IsConnected ? PollWait + WalrusClientOptions.LastEntryWait : TimeSpan.Zero));
-        bool hasWarned = false;
         while (true)
         {
             int capacity = await held.WaitForCapacityAsync(stopping).ConfigureAwait(false);
@@ -69,20 +67,13 @@ internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings setti
             {
                 client.Isolation.Exit(1);
             }
-
-            if (!consumer.IsolatesSuspects && !hasWarned)
-            {
-                hasWarned = true;
-                log.CannotIsolate(settings.Topic, settings.Group);
-            }
         }
     }
 
     /// <summary>Returns the buffered records to the queue if the workers cannot start them soon, so that other instances can.</summary>
     public void ReturnStale()
     {
-        // A broker without `keep` also lacks the unused release, so the records would lose attempts there.
-        if (!_buffer.Reader.TryPeek(out HeldRecord? oldest) || !oldest.Delivery.IsKept)
+        if (!_buffer.Reader.TryPeek(out HeldRecord? oldest))
         {
             return;
         }

@@ -26,7 +26,6 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     public long Reached { get; private set; }
 
     /// <summary>Returns the segment's first entry at or after <paramref name="at"/>, or null.</summary>
-    /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async ValueTask<FoundEntry?> TakeAsync(TopicId id, SegmentPosition at, CancellationToken cancellationToken)
     {

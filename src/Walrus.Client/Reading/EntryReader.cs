@@ -3,9 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>
-/// Streams a partition in order across segments without moving a cursor. Prefetches with READ, or with FETCH on older brokers.
-/// </summary>
+/// <summary>Streams a partition in order across segments without moving a cursor.</summary>
 internal sealed class EntryReader
 {
     private static readonly TimeSpan RetryPauseMin = TimeSpan.FromMilliseconds(50);
@@ -17,14 +15,11 @@ internal sealed class EntryReader
     private readonly PollDelay _poll;
     private readonly PollDelay _retry;
     private readonly TimeProvider _time;
-    private readonly ReadAhead _ahead;
-    private readonly Queue<ValueTask<FetchedEntry?>> _coming = new();
-    private BlockReader? _blocks;
+    private readonly BlockReader _blocks;
     private TopicId _id;
     private SegmentPosition _at;
     private bool _isReached; // True if the reader got to its position by reading the preceding entries, or started at the log end.
     private bool _isAtOpenTransaction;
-    private long _nextAsked;
 
     public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time, TopicId id = default)
     {
@@ -37,7 +32,6 @@ internal sealed class EntryReader
         _poll = new PollDelay(time, options.PollDelayMin, options.PollDelayMax);
         _retry = new PollDelay(time, RetryPauseMin, RetryPauseMax);
         _time = time;
-        _ahead = new ReadAhead(options.ReadAhead);
         _blocks = new BlockReader(client, topic, options.Partition);
     }
 
@@ -72,15 +66,14 @@ internal sealed class EntryReader
                     segmentBase = map.OffsetOf(new SegmentPosition(segment, 0)) ?? 0;
                 }
 
-                (FoundEntry? found, ServerErrorException? unknown) =
-                    await TakeAsync(map.CountOf(_at.Segment) ?? long.MaxValue, stop.Token).ConfigureAwait(false);
+                (FoundEntry? found, ServerErrorException? unknown) = await TakeAsync(stop.Token).ConfigureAwait(false);
                 if (found is { } entry)
                 {
                     // Use the entry's actual index: if the requested index is in an offset gap, the broker returns a later entry.
                     long index = Math.Max(entry.Next - 1, _at.Index);
                     yield return new LogEntry(
-                        _at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data! };
-                    await AdvanceAsync(entry).ConfigureAwait(false);
+                        _at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data };
+                    Advance(entry);
                     continue;
                 }
 
@@ -124,11 +117,11 @@ internal sealed class EntryReader
         TopicState state = await StateAsync(cancellationToken).ConfigureAwait(false);
         if (_id != TopicId.None && _id != state.Id)
         {
-            throw new UnknownTopicException(_topic.Value); // The topic was recreated. FETCH reports the same error.
+            throw new UnknownTopicException(_topic.Value); // The topic was recreated. READ reports the same error.
         }
 
         _id = state.Id;
-        _blocks?.SkipsHidden = state.HasTransactions;
+        _blocks.SkipsHidden = state.HasTransactions;
         return state;
     }
 
@@ -163,45 +156,20 @@ internal sealed class EntryReader
     {
         _at = position;
         _isReached = false;
-        _nextAsked = position.Index;
-    }
-
-    private void AskAhead(long segmentEnd, CancellationToken cancellationToken)
-    {
-        while (_coming.Count < _ahead.Window && _nextAsked < segmentEnd)
-        {
-#pragma warning disable CA2012 // Each ValueTask is dequeued and awaited once, or is garbage-collected with the reader.
-            _coming.Enqueue(
-                _client.FetchAsync(_topic, _id, new SegmentNumber(_at.Segment), _nextAsked, _options.Partition, cancellationToken));
-#pragma warning restore CA2012
-            _nextAsked++;
-        }
     }
 
     /// <summary>
     /// Returns the entry at the current position, if there is one, or the broker's "unknown segment" error. A reader that tails the log
     /// retries transient failures.
     /// </summary>
-    private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(
-        long segmentEnd, CancellationToken cancellationToken)
+    private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(CancellationToken cancellationToken)
     {
         _isAtOpenTransaction = false;
         while (true)
         {
             try
             {
-                if (_blocks is not null)
-                {
-                    return (await _blocks.TakeAsync(_id, _at, cancellationToken).ConfigureAwait(false), null);
-                }
-
-                AskAhead(segmentEnd, cancellationToken);
-                FetchedEntry? fetched = await _coming.Dequeue().ConfigureAwait(false);
-                return (fetched is { } entry ? new FoundEntry(entry.Next, entry.Payload, null) : null, null);
-            }
-            catch (BrokerTooOldException)
-            {
-                _blocks = null;
+                return (await _blocks.TakeAsync(_id, _at, cancellationToken).ConfigureAwait(false), null);
             }
             catch (ServerErrorException error) when (error.Code == ServerErrorCode.UnknownSegment)
             {
@@ -214,7 +182,7 @@ internal sealed class EntryReader
             }
             catch (WalrusException failure) when (MayPass(failure))
             {
-                await DiscardPrefetchedAsync().ConfigureAwait(false);
+                await _blocks.DropAsync().ConfigureAwait(false);
                 // Wait for the broker to respond again: this STATE request is retried until RetryFor expires.
                 _ = await MapAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -224,9 +192,8 @@ internal sealed class EntryReader
     /// <summary>Whether the current segment was deleted.</summary>
     private bool IsRemoved(SegmentMap map) => _at.Segment < map.CurrentSegment && map.CountOf(_at.Segment) is null;
 
-    private async ValueTask AdvanceAsync(FoundEntry entry)
+    private void Advance(FoundEntry entry)
     {
-        bool isGap = entry.Next != _at.Index + 1;
         if (entry.Next <= _at.Index)
         {
             throw new ProtocolViolationException(
@@ -234,48 +201,19 @@ internal sealed class EntryReader
         }
 
         _poll.Reset();
-        _ahead.Hit(entry.Payload.Length);
         _at = _at with { Index = entry.Next };
         _isReached = true;
-        if (isGap && _blocks is null)
-        {
-            await DiscardPrefetchedAsync().ConfigureAwait(false);
-        }
     }
 
     /// <summary>After the last entry, moves past the transaction markers and aborted records that follow it.</summary>
     private ValueTask SkipHiddenAsync()
     {
-        if (_blocks?.Reached > _at.Index)
+        if (_blocks.Reached > _at.Index)
         {
             (_at, _isReached) = (_at with { Index = _blocks.Reached }, true);
         }
 
-        return DiscardPrefetchedAsync();
-    }
-
-    /// <summary>Discards prefetched entries and their errors. A persistent error recurs on the next read.</summary>
-    private async ValueTask DiscardPrefetchedAsync()
-    {
-        _ahead.Miss();
-        if (_blocks is not null)
-        {
-            await _blocks.DropAsync().ConfigureAwait(false);
-        }
-
-        while (_coming.TryDequeue(out ValueTask<FetchedEntry?> coming))
-        {
-            try
-            {
-                await coming.ConfigureAwait(false);
-            }
-            catch (WalrusException)
-            {
-                // Ignore the prefetch error, because the entry will be requested again.
-            }
-        }
-
-        _nextAsked = _at.Index;
+        return _blocks.DropAsync();
     }
 
     /// <summary>

@@ -9,8 +9,5 @@ internal interface IReadRequests
 
     ValueTask<ReadOnlyMemory<byte>?> GetAsync(string topic, CancellationToken cancellationToken = default);
 
-    ValueTask<FetchedEntry?> FetchAsync(
-        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken);
-
     Task<ReadBlock?> ReadBlockAsync(BlockRequest request, CancellationToken cancellationToken);
 }

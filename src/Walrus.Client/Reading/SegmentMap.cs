@@ -10,15 +10,14 @@ internal sealed class SegmentMap
 {
     private readonly IReadOnlyDictionary<int, long> _sealedCounts;
     private readonly long _openBase;
-    private readonly long? _startOffset;
     private readonly long? _endOffset;
 
-    private SegmentMap(int currentSegment, long openBase, IReadOnlyDictionary<int, long> sealedCounts, long? startOffset, long? endOffset)
+    private SegmentMap(int currentSegment, long openBase, IReadOnlyDictionary<int, long> sealedCounts, long startOffset, long? endOffset)
     {
         CurrentSegment = currentSegment;
         _openBase = openBase;
         _sealedCounts = sealedCounts;
-        _startOffset = startOffset;
+        StartOffset = startOffset;
         _endOffset = endOffset;
     }
 
@@ -26,35 +25,30 @@ internal sealed class SegmentMap
     public int CurrentSegment { get; }
 
     /// <summary>The first offset that can be read.</summary>
-    public long StartOffset => _startOffset ?? First().Offset;
+    public long StartOffset { get; }
 
     /// <inheritdoc cref="PartitionState.CompactedEnd"/>
     public long? CompactedEnd { get; private init; }
 
     /// <summary>Creates the map for one partition of a topic's state.</summary>
     /// <exception cref="ServerErrorException">The topic has no such partition.</exception>
-    /// <exception cref="NotSupportedException">The broker reports partition 0 only.</exception>
     public static SegmentMap Of(TopicName topic, TopicState state, int partition)
     {
-        if (partition < state.Partitions.Count)
+        if (state.Partitions.Count == 0)
         {
-            PartitionState found = state.Partitions[partition];
-            return new SegmentMap(
-                found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.ReadableEnd)
-            {
-                CompactedEnd = found.CompactedEnd,
-            };
+            throw new BrokerTooOldException(); // Only the original Walrus lists no partitions.
         }
 
-        if (state.Partitions.Count > 0)
+        if (partition >= state.Partitions.Count)
         {
             throw new ServerErrorException(ErrorTexts.UnknownPartition(topic, partition));
         }
 
-        return partition == 0
-            ? new SegmentMap(state.CurrentSegment, state.LastSealedEntryOffset, state.SealedSegments, null, null)
-            : throw new NotSupportedException(
-                "This broker's STATE response reports partition 0 only, so other partitions cannot be read. Upgrade the broker.");
+        PartitionState found = state.Partitions[partition];
+        return new SegmentMap(found.CurrentSegment, found.LastSealedEntryOffset, found.SealedSegments, found.StartOffset, found.ReadableEnd)
+        {
+            CompactedEnd = found.CompactedEnd,
+        };
     }
 
     /// <summary>Returns the number of entries in a sealed segment, or null if the segment is open or unknown.</summary>
@@ -62,17 +56,13 @@ internal sealed class SegmentMap
 
     /// <summary>Resolves the start position of a read.</summary>
     /// <exception cref="OffsetOutOfRangeException">The offset is below the log start offset.</exception>
-    /// <exception cref="NotSupportedException">The broker does not report end offsets.</exception>
     /// <exception cref="ServerErrorException">The end offset is temporarily unknown.</exception>
     public SegmentPosition Resolve(ReadFrom from) => from.Kind switch
     {
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
         ReadFromKind.Offset => AtOffset(from.Number),
-        ReadFromKind.End => AtOffset(_endOffset ?? throw (_startOffset is null
-            ? new NotSupportedException(
-                "This broker's STATE response does not report the end offset, so reading cannot start at the end. Upgrade the broker.")
-            : new ServerErrorException(ErrorTexts.EndUnavailable))),
-        _ => _startOffset is { } start ? AtOffset(start) : First().Position,
+        ReadFromKind.End => AtOffset(_endOffset ?? throw new ServerErrorException(ErrorTexts.EndUnavailable)),
+        _ => AtOffset(StartOffset),
     };
 
     /// <summary>Whether the position is the log end. False if the end is unknown.</summary>
@@ -118,22 +108,8 @@ internal sealed class SegmentMap
             segmentBase -= count;
         }
 
-        return offset >= segmentBase && offset >= (_startOffset ?? 0)
+        return offset >= segmentBase && offset >= StartOffset
             ? new SegmentPosition(segment, offset - segmentBase)
             : throw new OffsetOutOfRangeException(offset, StartOffset);
-    }
-
-    /// <summary>Returns the start of the oldest retained segment.</summary>
-    private (SegmentPosition Position, long Offset) First()
-    {
-        long segmentBase = _openBase;
-        int segment = CurrentSegment;
-        while (CountOf(segment - 1) is { } count)
-        {
-            segment--;
-            segmentBase -= count;
-        }
-
-        return (new SegmentPosition(segment, 0), segmentBase);
     }
 }

@@ -19,24 +19,19 @@ public static class CommandLevels
         CreateSecret or ConfirmSecret or SetListeners or ChangeSchemas => FormatLevel.Two,
         BeginCompaction or AbortCompaction or CompleteCompaction or StartTombstoneRetention or RequestCompaction => FormatLevel.Two,
         BindTier or StoreSegment or DropReplicas or AttachSegments or CreateTopic { FirstSegments.IsEmpty: false } => FormatLevel.Two,
-        _ when SetsPartitioner(command) || WithoutInheritance(command) is not null => FormatLevel.Two,
+        _ when SetsPartitioner(command) || InheritsRetention(command) => FormatLevel.Two,
         ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
         CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
-        _ when Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null => FormatLevel.One,
+        _ when Keeps(command) || HasNewName(command) || HasFacts(command) => FormatLevel.One,
         _ => FormatLevel.First,
     };
 
     /// <summary>
-    /// Downgrades a command to <paramref name="level"/> by dropping optional fields. Returns null if that is impossible, or if it activates
-    /// a level that this build does not support.
+    /// False if the command needs more than the cluster's <paramref name="level"/>, or activates a level that this build does not support.
     /// </summary>
-    public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
-        Brings(command) > FormatLevel.Newest ? null
-        : LevelOf(command) <= level ? command
-        : SetsPartitioner(command) || command is CreateTopic { FirstSegments.IsEmpty: false } ? null
-        : WithoutInheritance(command) is { } older ? Fit(older, level)
-        : WithoutFacts(command);
+    public static bool MayPropose(MetadataCommand command, FormatLevel level) =>
+        Brings(command) <= FormatLevel.Newest && (LevelOf(command) <= FormatLevel.Baseline || LevelOf(command) <= level);
 
     /// <summary>Returns the format level that the command activates, or level 0.</summary>
     internal static FormatLevel Brings(MetadataCommand command) => command switch
@@ -74,28 +69,12 @@ public static class CommandLevels
     private static bool HasNewName(MetadataCommand command) =>
         command is CreateTopic { Name: var name } && (!name.IsPlain || (name.IsInternal && !name.IsReserved));
 
-    /// <summary>
-    /// Converts a topic command for format level 1. That level cannot express a topic that sets one retention limit (time or size) and
-    /// inherits the other, so both limits become explicit. Returns null if no conversion is needed.
-    /// </summary>
-    private static MetadataCommand? WithoutInheritance(MetadataCommand command) => command switch
-    {
-        CreateTopic { Configuration: { InheritedRetention: not RetentionLimits.None } own } create =>
-            create with { Configuration = own with { InheritedRetention = RetentionLimits.None } },
-        ConfigureTopic { Configuration: { InheritedRetention: not RetentionLimits.None } own } configure =>
-            configure with { Configuration = own with { InheritedRetention = RetentionLimits.None } },
-        _ => null,
-    };
+    /// <summary>True if the topic sets one retention limit (time or size), and inherits the other.</summary>
+    private static bool InheritsRetention(MetadataCommand command) => command
+        is CreateTopic { Configuration.InheritedRetention: not RetentionLimits.None }
+        or ConfigureTopic { Configuration.InheritedRetention: not RetentionLimits.None };
 
-    /// <summary>
-    /// Converts a command for format level 0 by dropping the optional fields that level 1 added. Returns null if the command has no such
-    /// fields, or cannot be expressed at level 0.
-    /// </summary>
-    private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
-    {
-        CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) =>
-            create with { Uuid = TopicUuid.None },
-        CompleteSeal { Holes: 0, Spare: null, Facts.IsUnknown: false } complete => complete with { Facts = SealedSegmentStats.Unknown },
-        _ => null,
-    };
+    /// <summary>True if the command has one of the optional fields that level 1 added.</summary>
+    private static bool HasFacts(MetadataCommand command) =>
+        (command is CreateTopic create && create.Uuid != TopicUuid.None) || command is CompleteSeal { Facts.IsUnknown: false };
 }

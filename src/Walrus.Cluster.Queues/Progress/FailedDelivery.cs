@@ -19,10 +19,10 @@ internal readonly record struct FailedDelivery(Offset Offset, int Count, Failure
 {
     public const int ReasonBytesMax = 512;
 
-    /// <summary>Why a consumer rejected the record (format level 4) or released it (level 5), or null.</summary>
+    /// <summary>Why a consumer rejected or released the record, or null.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Set only in the log. A running coordinator keeps the due time on its monotonic clock. Needs format level 5.</summary>
+    /// <summary>Set only in the log. A running coordinator keeps the due time on its monotonic clock.</summary>
     public StoredBackoff Backoff { get; init; }
 }
 

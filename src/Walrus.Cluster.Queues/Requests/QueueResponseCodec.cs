@@ -12,14 +12,12 @@ internal static class QueueResponseCodec
     private const byte WaitingVersion = 3;
     private const byte ListVersion = 4;
     private const byte TombstoneFlag = 1;
-
-    /// <summary>Requires format level 4.</summary>
     private const byte AppendTimeFlag = 2;
 
-    /// <summary>Set only in response to a request that needs format level 5.</summary>
+    /// <summary>Set only in response to a request that isolates suspects.</summary>
     private const byte SuspectFlag = 4;
 
-    public static ReadOnlyMemory<byte> Encode(QueueRpcResponse response, bool isWhole = false, FormatLevel level = default)
+    public static ReadOnlyMemory<byte> Encode(QueueRpcResponse response, bool isWhole = false)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
@@ -33,7 +31,7 @@ internal static class QueueResponseCodec
         writer.Byte(hasWaiting ? WaitingVersion : isWhole ? WholeVersion : Version);
         writer.Byte((byte)response.Status);
         writer.Blob(ClusterFields.ReasonBytes(response.Reason));
-        writer.List(response.Deliveries, isWhole ? (to, delivery) => WriteWhole(to, delivery, level) : WriteDelivery);
+        writer.List(response.Deliveries, isWhole ? (to, delivery) => WriteWhole(to, delivery) : WriteDelivery);
         writer.List(response.Late, static (to, late) => to.Number(late));
         writer.List(response.Places, hasWaiting ? WriteWaiting : isWhole ? WriteRetries : WritePlace);
         writer.List(response.Names, static (to, name) => to.Name(name.Value));
@@ -133,12 +131,12 @@ internal static class QueueResponseCodec
     private static BlockedKey ReadKey(ref MetadataReader reader) =>
         new(new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Number(int.MaxValue));
 
-    private static MetadataWriter WriteWhole(MetadataWriter writer, QueueDelivery delivery, FormatLevel level)
+    private static MetadataWriter WriteWhole(MetadataWriter writer, QueueDelivery delivery)
     {
         // A producer can choose any 64-bit timestamp, which one number cannot hold.
         (Entry entry, long time) = (delivery.Entry, delivery.Entry.Timestamp.UnixMilliseconds);
         QueueRequestCodec.WriteReceipt(writer, delivery.Receipt).Number(delivery.Count).Number(time >>> 32).Number(time & uint.MaxValue);
-        int flags = (entry.IsTombstone ? TombstoneFlag : 0) | (entry.IsLogAppendTime && level >= FormatLevel.Four ? AppendTimeFlag : 0);
+        int flags = (entry.IsTombstone ? TombstoneFlag : 0) | (entry.IsLogAppendTime ? AppendTimeFlag : 0);
         flags |= delivery.IsSuspect ? SuspectFlag : 0;
         return WriteOptional(writer.Blob(entry.Value.Span).Byte((byte)flags), entry.Key)
             .List(entry.Headers, static (to, header) => WriteOptional(to.Blob(Encoding.UTF8.GetBytes(header.Name)), header.Value));

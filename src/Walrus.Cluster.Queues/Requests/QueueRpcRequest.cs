@@ -95,13 +95,13 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>The offset for Place, RetryNow and GiveUp.</summary>
     public Offset Position { get; init; }
 
-    /// <summary>True for a seek that restores a backup, and is exempt from the memory budget. Needs format level 3.</summary>
+    /// <summary>True for a seek that restores a backup, and is exempt from the memory budget.</summary>
     public bool IsRestore { get; init; }
 
     /// <summary>For a request that lists groups: the partition of the internal cursor topic whose groups are listed.</summary>
     public PartitionNumber Share { get; init; }
 
-    /// <summary>True to deliver keys and headers too, or to describe retries. Needs format level 3, as do the next properties.</summary>
+    /// <summary>True to deliver keys and headers too, or to describe retries.</summary>
     public bool IsWhole { get; init; }
 
     /// <summary>Identifies a Kafka share consumer. In a release, it also ends that consumer's long polls. Otherwise 0.</summary>

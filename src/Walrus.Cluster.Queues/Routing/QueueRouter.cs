@@ -26,19 +26,10 @@ internal sealed class QueueRouter : IAsyncDisposable
         _gates = new RetryQueues<QueueGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
         _route = new CoordinatorRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
         _waits = new QueueLongPolls(_route);
-        Service = new QueueService(view, host, _route.Log);
+        Service = new QueueService(host, _route.Log);
     }
 
     public IPeerRequestHandler Service { get; }
-
-    /// <summary>Whether a request that <see cref="QueueRpcRequest.NeedsLevelThree"/> may be sent.</summary>
-    public bool SupportsQueues => _route.View.State.Level >= FormatLevel.Three;
-
-    /// <summary>Whether a request that <see cref="QueueRpcRequest.NeedsLevelFour"/> may be sent.</summary>
-    public bool SupportsLevelFour => _route.View.State.Level >= FormatLevel.Four;
-
-    /// <summary>Whether a request that <see cref="QueueRpcRequest.NeedsLevelFive"/> may be sent.</summary>
-    public bool SupportsLevelFive => _route.View.State.Level >= FormatLevel.Five;
 
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
@@ -106,7 +97,6 @@ internal sealed class QueueRouter : IAsyncDisposable
     /// <summary>
     /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
     /// atomic. With <paramref name="onlyAdvances"/>, a group that has reached the position does not seek, and keeps its acknowledgements.
-    /// That needs format level 5.
     /// </summary>
     public async ValueTask<QueueRpcResponse> ResumeAsync(
         PartitionId partition,
@@ -121,12 +111,12 @@ internal sealed class QueueRouter : IAsyncDisposable
         {
             Partition = partition.Number,
             Position = position,
-            IsRestore = SupportsQueues,
-            Failures = SupportsQueues ? failures : [],
-            OnlyAdvances = onlyAdvances && SupportsLevelFive,
+            IsRestore = true,
+            Failures = failures,
+            OnlyAdvances = onlyAdvances,
         };
         QueueRpcResponse change = await CallAsync(seek, cancellationToken);
-        if (LetterGroups.Contains(group) && SupportsLevelFive && change.Status == CursorStatus.Done)
+        if (LetterGroups.Contains(group) && change.Status == CursorStatus.Done)
         {
             return await FinishAsync(partition, group, done, cancellationToken);
         }
@@ -149,7 +139,7 @@ internal sealed class QueueRouter : IAsyncDisposable
         return change;
     }
 
-    /// <summary>Acknowledges ascending ranges below the high watermark. Not atomic. Needs format level 5.</summary>
+    /// <summary>Acknowledges ascending ranges below the high watermark. Not atomic.</summary>
     public async ValueTask<QueueRpcResponse> FinishAsync(
         PartitionId partition, CursorName group, IEnumerable<OffsetRange> ranges, CancellationToken cancellationToken)
     {

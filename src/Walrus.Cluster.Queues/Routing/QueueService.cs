@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Serves group requests forwarded by other nodes. Never forwards them again.</summary>
-internal sealed class QueueService(IClusterView view, CursorHost host, CursorLog log) : IPeerRequestHandler
+internal sealed class QueueService(CursorHost host, CursorLog log) : IPeerRequestHandler
 {
     public static MessageKind Kind { get; } = new(1);
 
@@ -29,6 +29,6 @@ internal sealed class QueueService(IClusterView view, CursorHost host, CursorLog
         }
 
         using QueueRpcResponse response = await host.Take(new PendingQueueRequest(question, request.From.Node, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(QueueResponseCodec.Encode(response, question.IsWhole, view.State.Level)));
+        return PeerReply.Answer(new PeerPayload(QueueResponseCodec.Encode(response, question.IsWhole)));
     }
 }

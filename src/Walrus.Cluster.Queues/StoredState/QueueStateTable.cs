@@ -152,11 +152,11 @@ internal readonly record struct QueueItem(QueueKey Key, DeliveryStamp Stamp, Ack
 /// <summary>Creates a group unless it exists.</summary>
 internal sealed record QueueCreated(SegmentNumber Segment, QueueKey Key, DeliveryStamp Stamp) : CursorRecord(Segment)
 {
-    /// <summary>The start offsets of a share group. Needs format level 3.</summary>
+    /// <summary>The start offsets of a share group.</summary>
     public ImmutableArray<AckedPart> Starts { get; init; } = [];
 }
 
-/// <summary>Stores delivery counts. Needs format level 3.</summary>
+/// <summary>Stores delivery counts.</summary>
 internal sealed record QueueFailed(
     SegmentNumber Segment, QueueKey Key, PartitionNumber Partition, SegmentNumber Newest, ImmutableArray<FailedDelivery> Failures)
     : CursorRecord(Segment);

@@ -9,7 +9,7 @@ public sealed record GroupPrincipal(string User, string? Subject, string Host)
     /// <summary>Precedes the groups in the encoding. No user has this name.</summary>
     private const string GroupsMarker = "";
 
-    /// <summary>The groups of the client's token that grants name, or null. Such grants exist only from format level 4.</summary>
+    /// <summary>The groups of the client's token that grants name, or null.</summary>
     public IReadOnlySet<string>? TokenGroups { get; init; }
 
     /// <summary>Decodes a principal, or null.</summary>

@@ -72,6 +72,6 @@ public sealed record GroupIdle(string Group, TimeSpan Idle, IReadOnlyList<KeyVal
 /// <summary>A member of a share group. Its epoch stays the same, because no partition is ever revoked for another member.</summary>
 public sealed record ShareMember(string Id, int Epoch, string? Rack, GroupClient Client, IReadOnlyList<string> Topics);
 
-/// <summary>Records that members have left a share group, joined it or changed their subscription. Needs format level 3.</summary>
+/// <summary>Records that members have left a share group, joined it or changed their subscription.</summary>
 public sealed record ShareGroupChanged(string Group, int Epoch, IReadOnlyList<string> Removed, IReadOnlyList<ShareMember> Members)
     : GroupRecord(Group);

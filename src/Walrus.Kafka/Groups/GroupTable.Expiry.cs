@@ -20,16 +20,13 @@ public sealed partial class GroupTable
     private TimeSpan? _renewAt;
     private bool _isRenewing;
 
-    /// <summary>Whether the cluster's format level allows idle times in the log.</summary>
-    public Func<bool> StoresIdleTimes { get; init; } = static () => false;
-
     /// <summary>Returns the share of their memory limit that the groups of all the node's coordinators use.</summary>
     public Func<double> MemoryUse { get; init; } = static () => 0;
 
     /// <inheritdoc/>
     public void LogTime(TimeSpan now, CoordinatorEffects effects)
     {
-        if (_clock.TakeElapsed(now) is { } elapsed && StoresIdleTimes())
+        if (_clock.TakeElapsed(now) is { } elapsed)
         {
             effects.Records.Insert(0, new GroupTimePassed(elapsed));
         }
@@ -81,7 +78,7 @@ public sealed partial class GroupTable
         {
             entry.ActiveAt = reading;
             bool hasChanged = ExpireUnsubscribed(entry, now, effects);
-            if ((hasChanged || _isRenewing) && StoresIdleTimes())
+            if (hasChanged || _isRenewing)
             {
                 effects.Records.Add(IdleTimesOf(entry, reading));
             }

@@ -107,7 +107,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     /// <inheritdoc/>
     IEnumerable<ICoordinatorRecord> ICoordinatorTable.Snapshot() => Snapshot()
         .Concat(_groups.Values.SelectMany(static entry => entry.Transactions?.Records(entry.Name) ?? []))
-        .Concat(StoresIdleTimes() ? _groups.Values.Select(entry => IdleTimesOf(entry, _clock.Logged)) : []);
+        .Concat(_groups.Values.Select(entry => IdleTimesOf(entry, _clock.Logged)));
 
     /// <summary>
     /// Returns the state and offsets of all groups, for monitoring. It includes all members, whereas <see cref="Snapshot"/> drops members

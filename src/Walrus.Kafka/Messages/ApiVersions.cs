@@ -65,17 +65,16 @@ public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRang
             return;
         }
 
-        // Clients reject a feature level of 0 as the supported minimum before version 4, and as a finalized level in any version. The
-        // minimum is therefore sent as 1 before version 4, and features at level 0 are left out of the finalized list.
+        // Before version 4, clients reject a feature level of 0 as the supported minimum.
         to.Tags(3);
         to.Tagged(0, Features, static (at, features) => at.Structs(features, static (inner, feature) =>
         {
             inner.Text(feature.Name);
             inner.Int16(inner.Version >= 4 ? (short)0 : (short)1);
-            inner.Int16(feature.Max);
+            inner.Int16(feature.Level);
         }));
         to.Tagged(1, FeaturesEpoch, static (at, epoch) => at.Int64(epoch));
-        to.Tagged(2, Features.Where(static feature => feature.Level > 0).ToArray(), static (at, features) =>
+        to.Tagged(2, Features, static (at, features) =>
             at.Structs(features, static (inner, feature) =>
             {
                 inner.Text(feature.Name);
@@ -85,5 +84,5 @@ public sealed record ApiVersionsResponse(KafkaError Error, IReadOnlyList<ApiRang
     }
 }
 
-/// <summary>A feature flag (KIP-584), with its highest supported level and the level that is in effect.</summary>
-public readonly record struct KafkaFeature(string Name, short Max, short Level);
+/// <summary>A feature flag (KIP-584), with its highest supported level, which is always in effect.</summary>
+public readonly record struct KafkaFeature(string Name, short Level);

@@ -11,16 +11,13 @@ public sealed partial class TransactionTable
     private readonly IdleClock _clock = new();
     private TimeSpan _checkAt;
 
-    /// <summary>Whether the cluster's format level allows idle times in the log.</summary>
-    public Func<bool> StoresIdleTimes { get; init; } = static () => false;
-
     /// <summary>Whether new IDs should replace old ones before those have been idle for the full retention time.</summary>
     public Func<bool> IsShortOfMemory { get; init; } = static () => false;
 
     /// <inheritdoc/>
     public void LogTime(TimeSpan now, CoordinatorEffects effects)
     {
-        if (_clock.TakeElapsed(now) is { } elapsed && StoresIdleTimes())
+        if (_clock.TakeElapsed(now) is { } elapsed)
         {
             effects.Records.Insert(0, new TransactionTimePassed(elapsed));
         }
@@ -63,14 +60,13 @@ public sealed partial class TransactionTable
     /// <summary>Returns the idle IDs in the order of their last changes, with the time that passed between those.</summary>
     private IEnumerable<TransactionRecord> SnapshotOfIdle()
     {
-        bool storesTimes = StoresIdleTimes();
         TransactionEntry[] idle = [.. _families.Idle];
         foreach ((int index, TransactionEntry entry) in idle.Index())
         {
             yield return entry.State;
             TimeSpan next = index + 1 < idle.Length ? idle[index + 1].ChangedAt : _clock.Logged;
             long seconds = (long)next.TotalSeconds - (long)entry.ChangedAt.TotalSeconds;
-            if (seconds != 0 && storesTimes)
+            if (seconds != 0)
             {
                 yield return new TransactionTimePassed(TimeSpan.FromSeconds(seconds));
             }

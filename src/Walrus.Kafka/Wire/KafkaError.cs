@@ -132,10 +132,7 @@ public enum KafkaError : short
     /// <summary>The previous transaction is still ending. Clients retry.</summary>
     ConcurrentTransactions = 51,
 
-    /// <summary>
-    /// The client is not authorized for the transactional ID. Also returned if the cluster's format level is below 2, which transactions
-    /// require.
-    /// </summary>
+    /// <summary>The client is not authorized for the transactional ID.</summary>
     TransactionalIdAuthorizationFailed = 53,
 
     /// <summary>Authorization is disabled.</summary>

@@ -17,7 +17,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, PeerIdentity> _newest = [];
     private readonly List<NodeId> _removed = []; // The oldest first.
-    private FormatLevel _required;
+    private FormatLevel _required = FormatLevel.Baseline;
 
     internal int Known => _newest.Count;
 
@@ -121,12 +121,12 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return ValidateIdentity(welcome.Identity, version, isConnected);
     }
 
-    /// <summary>Sets the minimum format level for peers. Returns the known nodes below it.</summary>
+    /// <summary>Raises the minimum format level for peers. Returns the known nodes below it.</summary>
     public NodeId[] Require(FormatLevel level)
     {
         lock (_gate)
         {
-            _required = level;
+            _required = level > _required ? level : _required;
             return [.. _newest.Values.Where(known => known.Level < level).Select(known => known.Node)];
         }
     }
@@ -182,10 +182,17 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     private Verdict Remember(Introduction other, Verdict verdict) =>
         verdict.IsAccepted ? verdict with { Other = other, IsNewer = !other.IsGuest && Accept(other.Identity) } : verdict;
 
-    private Verdict BelowLevel(PeerIdentity other) => Verdict.Reject(
-        HandshakeError.Level,
-        $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at "
-            + $"{other.Advertised} supports only level {other.Level}: install a newer release there");
+    private Verdict BelowLevel(PeerIdentity other)
+    {
+        string peer = $"{(other.Node.IsNone ? "the node" : $"node {other.Node}")} at {other.Advertised}";
+        return Verdict.Reject(
+            HandshakeError.Level,
+            _required == FormatLevel.Baseline
+                ? $"{peer} runs a release before 0.3, which cannot share a cluster with this one: stop all nodes, then start them on the "
+                    + "new release"
+                : $"the cluster is at level {_required}, and the build of {peer} supports only level {other.Level}: install a newer "
+                    + "release there");
+    }
 
     private Verdict ValidateIdentity(PeerIdentity other, ushort version, Func<NodeId, bool> isConnected)
     {

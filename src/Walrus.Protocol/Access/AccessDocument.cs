@@ -37,7 +37,7 @@ internal sealed record UserDocument(
 internal sealed record GrantDocument(
     string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false)
 {
-    /// <summary>Begins <see cref="User"/> in a grant for a group. Such a grant needs format level 4.</summary>
+    /// <summary>Begins <see cref="User"/> in a grant for a group.</summary>
     public const string GroupPrefix = "Group:";
 
     /// <summary>True if <see cref="User"/> is a user's name although it begins with <see cref="GroupPrefix"/>.</summary>
@@ -91,7 +91,7 @@ internal sealed record UserPatch(string Name)
 
     /// <summary>
     /// Whether a <c>certificate</c> or a <c>token</c> can have the user's name, or only its <c>password</c> logs in. Null keeps the current
-    /// choice. The first two need format level 5.
+    /// choice.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LoginBy { get; init; }

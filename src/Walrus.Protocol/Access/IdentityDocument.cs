@@ -9,7 +9,11 @@ namespace Walrus.Protocol;
 /// <param name="DeviceLogin">How <c>walrus-cli login</c> gets a token, or null if the node does not offer that.</param>
 internal sealed record IdentityDocument(
     string? User, string? DisplayName, IReadOnlyList<string> Groups, bool ReadsGroups, bool CanDenyGroups,
-    DeviceLoginDocument? DeviceLogin);
+    DeviceLoginDocument? DeviceLogin)
+{
+    /// <summary>The newest format level that the node supports, which identifies its release. Null before release 0.4.</summary>
+    public int? Level { get; init; }
+}
 
 /// <summary>The settings for the device authorization flow (RFC 8628).</summary>
 /// <param name="Issuer">The OpenID Connect issuer.</param>
@@ -17,6 +21,6 @@ internal sealed record IdentityDocument(
 /// <param name="Scopes">The scopes to request.</param>
 internal sealed record DeviceLoginDocument(string Issuer, string ClientId, IReadOnlyList<string> Scopes)
 {
-    /// <summary>Further parameters of the authorization request, such as <c>audience</c>. Null from an older node.</summary>
+    /// <summary>Further parameters of the authorization request, such as <c>audience</c>.</summary>
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 }

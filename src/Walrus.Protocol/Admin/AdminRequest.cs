@@ -68,7 +68,7 @@ internal sealed record TransactionListRequest(string? TransactionalId = null, bo
 /// <summary><c>WHOAMI</c>: returns the client's user and groups, and how to sign in. Needs no login.</summary>
 internal sealed record IdentityRequest : AdminRequest;
 
-/// <summary><c>ROTATE-SECRET</c>: replaces the secret with which nodes authenticate each other. Needs format level 3.</summary>
+/// <summary><c>ROTATE-SECRET</c>: replaces the secret with which nodes authenticate each other.</summary>
 internal sealed record RotateSecretRequest : AdminRequest;
 
 /// <summary><c>ABORT-TRANSACTION</c>: aborts an open transaction and fences its producer.</summary>

@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>
-/// <c>BACKUP-CUT</c>: returns the end offsets of all partitions at a moment when no transaction is partly committed. Needs format level 3.
+/// <c>BACKUP-CUT</c>: returns the end offsets of all partitions at a moment when no transaction is partly committed.
 /// </summary>
 internal sealed record BackupCutRequest : AdminRequest;
 
@@ -10,7 +10,7 @@ internal sealed record BackupCutRequest : AdminRequest;
 /// <param name="End">The value at that index.</param>
 internal sealed record BackupOffsetsRequest(int Partition, long End) : AdminRequest;
 
-/// <summary><c>PAUSE-COMPACTION</c>: keeps all nodes from starting compaction passes. Needs format level 3.</summary>
+/// <summary><c>PAUSE-COMPACTION</c>: keeps all nodes from starting compaction passes.</summary>
 /// <param name="DurationMs">The duration, at most one minute. It replaces any earlier one, so 0 ends the pause.</param>
 internal sealed record PauseCompactionRequest(int DurationMs) : AdminRequest;
 

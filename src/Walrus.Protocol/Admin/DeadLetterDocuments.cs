@@ -85,7 +85,7 @@ public sealed record DeadLetterDocument(
     public int ValueBytes { get; init; }
 }
 
-/// <summary><c>DISCARD-DEAD-LETTERS</c>: closes open dead letters without a retry, for a few seconds. Needs format level 5.</summary>
+/// <summary><c>DISCARD-DEAD-LETTERS</c>: closes open dead letters without a retry, for a few seconds.</summary>
 /// <param name="Topic">The topic that the records came from.</param>
 /// <param name="Group">The group that failed to process them.</param>
 /// <param name="Filter">An empty filter selects all.</param>

@@ -3,8 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>A request of <c>walrus-cli mirror</c>. All of them are idempotent, and need format level 3.</summary>
-/// <remarks>A node that supports only level 3 rejects the optional fields, so they are sent from level 4 on.</remarks>
+/// <summary>A request of <c>walrus-cli mirror</c>. All of them are idempotent.</summary>
 internal abstract record MirrorRequest : AdminRequest;
 
 /// <summary><c>LIST-MIRRORS</c>: describes the topics that match <see cref="TopicPatterns"/>, whether or not they are mirrors.</summary>
@@ -69,7 +68,6 @@ internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group,
 
     /// <summary>
     /// True if a queue that has reached an offset keeps its finished records and delivery counts. Otherwise the request replaces them.
-    /// Needs format level 5.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyAdvances { get; init; }
@@ -88,8 +86,8 @@ internal sealed record RetentionPreviewRequest(string Topic, long? Bytes = null)
 /// <summary><c>PROMOTE-MIRROR</c>: makes a mirror topic permanently writable. <paramref name="End"/> sums its end offsets.</summary>
 internal sealed record MirrorPromotionRequest(string Topic, long Id, long End) : MirrorRequest;
 
-/// <summary>The target cluster. <paramref name="Level"/> is its format level, which older nodes omit.</summary>
-internal sealed record MirrorListDocument(string ClusterId, IReadOnlyList<MirrorTopicDocument> Topics, int Level = 3);
+/// <summary>The target cluster.</summary>
+internal sealed record MirrorListDocument(string ClusterId, IReadOnlyList<MirrorTopicDocument> Topics);
 
 /// <summary>A topic of the target cluster.</summary>
 /// <param name="Topic">The topic's name.</param>
@@ -101,7 +99,7 @@ internal sealed record MirrorListDocument(string ClusterId, IReadOnlyList<Mirror
 internal sealed record MirrorTopicDocument(
     string Topic, long Id, string? Source, long CaughtUpMs, long? PromotedEnd, IReadOnlyList<long?> Ends)
 {
-    /// <summary>The log start offsets of a read-only mirror topic. Older nodes omit them.</summary>
+    /// <summary>The log start offsets of a read-only mirror topic.</summary>
     public IReadOnlyList<long>? Starts { get; init; }
 }
 

@@ -6,7 +6,7 @@ namespace Walrus.Protocol;
 /// <param name="Group">The group's name.</param>
 internal sealed record GroupConfigsRequest(string Group) : AdminRequest;
 
-/// <summary><c>CONFIGURE-GROUP</c>: changes a group's queue configs, which apply in all topics. Needs format level 3.</summary>
+/// <summary><c>CONFIGURE-GROUP</c>: changes a group's queue configs, which apply in all topics.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Configs">The new values. Null or an empty text restores the default.</param>
 internal sealed record ConfigureGroupRequest(string Group, IReadOnlyDictionary<string, string?> Configs) : AdminRequest;
@@ -21,7 +21,7 @@ internal sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> 
 /// <param name="Until">The value in the previous response, the ends of a list, or null.</param>
 public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOnlyList<long>? Until = null) : AdminRequest
 {
-    /// <summary>Null selects all open letters. Needs format level 5.</summary>
+    /// <summary>Null selects all open letters.</summary>
     public DeadLetterFilter? Filter { get; init; }
 
     /// <summary>Replaces the record's value, up to 512 KiB. <see cref="Filter"/> must name one letter.</summary>
@@ -33,7 +33,7 @@ public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOn
 
 /// <summary>The response to RETRY-DEAD-LETTERS.</summary>
 /// <param name="Republished">The number of records that were appended to the topic.</param>
-/// <param name="Missing">The number of letters without a copy whose record was not found. From format level 5, they stay open.</param>
+/// <param name="Missing">The number of letters without a copy whose record was not found. They stay open.</param>
 /// <param name="Until">Null when finished. Otherwise the next request continues with this value.</param>
 public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null)
 {
@@ -49,10 +49,10 @@ public sealed record DeadLetterRetryDocument(long Republished, long Missing, IRe
 /// <param name="HasDeadLetterTopic">False if rejected and exhausted records are dropped.</param>
 public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bool HasDeadLetterTopic)
 {
-    /// <summary>The attempts per record, or 0 if they are unlimited. Null if the broker is too old to report it.</summary>
+    /// <summary>The attempts per record, or 0 if they are unlimited.</summary>
     public int? DeliveryLimit { get; init; }
 
-    /// <summary>The delay after a record's first failed attempt. Null if the broker is too old to report it.</summary>
+    /// <summary>The delay after a record's first failed attempt.</summary>
     public int? BackoffMs { get; init; }
 
     /// <summary>True if each key has one record in flight.</summary>

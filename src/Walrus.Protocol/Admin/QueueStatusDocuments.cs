@@ -16,7 +16,7 @@ internal sealed record QueueStatusRequest(string Topic, string Group) : AdminReq
 /// <summary>The response to DESCRIBE-QUEUE.</summary>
 /// <param name="IsPaused">True if the group has <c>walrus.share.paused=true</c>.</param>
 /// <param name="DeadLetters">Null if the group has no dead-letter topic.</param>
-/// <param name="Retries">Up to 20 records, those that delay the most others first. Empty below format level 5.</param>
+/// <param name="Retries">Up to 20 records, those that delay the most others first.</param>
 public sealed record QueueStatusDocument(bool IsPaused, OpenLettersDocument? DeadLetters, IReadOnlyList<RetryingRecordDocument> Retries);
 
 /// <summary>A queue's dead letters that are neither retried nor discarded.</summary>
@@ -40,7 +40,7 @@ public sealed record RetryingRecordDocument(int Partition, long Offset, int Deli
     public string? LastError { get; init; }
 }
 
-/// <summary><c>UNBLOCK-RECORD</c>: ends the backoff of a failed record, or makes it a dead letter now. Needs format level 5.</summary>
+/// <summary><c>UNBLOCK-RECORD</c>: ends the backoff of a failed record, or makes it a dead letter now.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
 /// <param name="Partition">The partition number.</param>

@@ -16,7 +16,7 @@ internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long En
 /// <param name="next">The log end offset of the target partition. Earlier records are skipped.</param>
 /// <param name="end">Records from this offset on are skipped.</param>
 /// <param name="producer">The idempotent producer and the first batch's sequence.</param>
-/// <param name="batchBytes">The preferred batch size. A batch exceeds it for a large record, or if offset gaps prevent a split.</param>
+/// <param name="batchBytes">The preferred batch size. A batch exceeds it for a large record.</param>
 internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer, int batchBytes)
 {
     private readonly ArrayBufferWriter<byte> _records = new();
@@ -33,21 +33,8 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     /// <summary>The batches that are complete.</summary>
     public Queue<RegroupedBatch> Completed { get; } = new();
 
-    /// <summary>
-    /// Whether to write an empty placeholder record at the first offset, which the caller deletes later. It is needed if the restored log
-    /// has no record at its start offset.
-    /// </summary>
-    public bool NeedsPlaceholder { get; set; }
-
-    /// <summary>
-    /// Whether offsets may be left unused between batches, which requires cluster format level 2. If false, every offset gap must be inside
-    /// a batch.
-    /// </summary>
-    public bool MaySkip { get; init; }
-
     /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>
-    /// <returns>False if there is an offset gap before a record, and the gap cannot be placed inside a batch.</returns>
-    public bool TryAdd(ReadOnlySpan<byte> batch)
+    public void Add(ReadOnlySpan<byte> batch)
     {
         _ = PortableBatch.TryMeasure(batch, out PortableBatch header);
         long baseTime = BinaryPrimitives.ReadInt64BigEndian(batch[RecordBatchWriter.BaseTimeAt..]);
@@ -56,12 +43,9 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         if ((attributes & RecordBatchWriter.ControlBit) != 0)
         {
             _hiddenEnd = Math.Min(header.End.Value, end);
-            return true;
+            return;
         }
 
-        // Without MaySkip, a batch cannot be split at an offset gap. An input batch with gaps therefore starts a new output batch, because
-        // merging it with earlier records could make the result too large.
-        bool prefersNewBatch = !MaySkip && header.End - header.Base > header.Count;
         for (ReadOnlySpan<byte> rest = batch[RecordBatchWriter.HeaderBytes..]; !rest.IsEmpty;)
         {
             int length = (int)ReadNumber(ref rest);
@@ -70,57 +54,41 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             rest = rest[length..];
             long time = unchecked(baseTime + ReadNumber(ref fields));
             long offset = header.Base.Value + ReadNumber(ref fields);
-            if (offset < _next + (NeedsPlaceholder ? 1 : 0) || offset >= end)
+            if (offset < _next || offset >= end)
             {
                 continue;
             }
 
             bool fits = appendTime == _appendTime && offset - _first < int.MaxValue;
-            if ((MaySkip || offset == _next) && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
+            if (!fits || _records.WrittenCount + length > batchBytes)
             {
                 Flush();
             }
 
             if (_count == 0)
             {
-                _skipped = MaySkip ? offset - _next : 0;
+                _skipped = offset - _next;
                 (_first, _baseTime, _maxTime, _appendTime) = (_next + _skipped, baseTime, long.MinValue, appendTime);
-                fits = offset == _first || (NeedsPlaceholder && offset - _next < int.MaxValue);
-            }
-
-            if (!fits)
-            {
-                return false;
-            }
-
-            if (NeedsPlaceholder)
-            {
-                Write(0, time, _next, [1, 1, 0]); // A null key, a null value and no headers.
             }
 
             Write(recordAttributes, time, offset, fields);
-            (prefersNewBatch, NeedsPlaceholder) = (false, false);
         }
-
-        return true;
     }
 
     /// <summary>
     /// Completes the last batch. If the log ended with transaction markers or aborted records, a control batch reproduces its end offset.
     /// </summary>
-    /// <returns>False if a control batch is needed but <c>MaySkip</c> is false.</returns>
-    public bool TryFinish()
+    public void Finish()
     {
         Flush();
-        if (_hiddenEnd <= _next || !MaySkip)
+        if (_hiddenEnd <= _next)
         {
-            return _hiddenEnd <= _next;
+            return;
         }
 
         (_first, _skipped, _maxTime, _appendTime) = (_hiddenEnd - 1, _hiddenEnd - 1 - _next, _baseTime, null);
         Write(0, _baseTime, _first, RecordBatchWriter.PlaceholderFields);
         Flush(RecordBatchWriter.ControlBit);
-        return true;
     }
 
     private void Flush(short attributes = 0)

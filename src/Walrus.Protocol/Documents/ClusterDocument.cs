@@ -29,7 +29,7 @@ internal sealed record ClusterDocument
     /// <summary>Re-replication progress as reported by live nodes. Null if no replica needs replacing.</summary>
     public ClusterRepairDocument? Repair { get; init; }
 
-    /// <summary>The active format level, which every member must support. Null from a broker without format levels.</summary>
+    /// <summary>The active format level, which every member must support.</summary>
     public int? Level { get; init; }
 
     /// <summary>

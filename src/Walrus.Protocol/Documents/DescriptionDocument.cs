@@ -48,7 +48,7 @@ internal sealed record DescriptionDocument
 /// <param name="Segments">The partition's segments, in ascending order. New records are appended to the last one.</param>
 internal sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments)
 {
-    /// <summary>The log start offset. Null from older brokers.</summary>
+    /// <summary>The log start offset.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Start { get; init; }
 
@@ -91,7 +91,7 @@ internal sealed record DescribedSegmentDocument
 
     /// <summary>
     /// Why the segment has a new leader: <c>rotation</c>, <c>balance</c>, <c>drain</c>, <c>shutdown</c>, <c>disk_full</c>,
-    /// <c>unhealthy</c>, <c>reassignment</c> or <c>failover</c>. Null, and absent from the JSON, if the leader stayed or below level 5.
+    /// <c>unhealthy</c>, <c>reassignment</c> or <c>failover</c>. Null, and absent from the JSON, if the leader stayed.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LeaderChange { get; init; }

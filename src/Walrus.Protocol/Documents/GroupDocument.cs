@@ -27,7 +27,7 @@ internal sealed record GroupDocument(string Topic, string Group, IReadOnlyList<G
 /// <param name="DoneAbove">The number of consumed entries above the position.</param>
 internal sealed record GroupPartitionDocument(int Partition, long Position, long End, long Lag, int InFlight, long DoneAbove)
 {
-    /// <summary>The number of records that await a redelivery. Reported from format level 3.</summary>
+    /// <summary>The number of records that await a redelivery.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Retrying { get; init; }
 

@@ -32,17 +32,7 @@ internal static class GroupErrors
     /// <summary>The prefix of the error for a change that is rejected because the Kafka group still has members.</summary>
     public const string NotEmpty = "group is not empty";
 
-    /// <summary>The request uses a queue feature below format level 3.</summary>
-    public const string QueuesNeedLevel = "invalid request: work queues need format level 3; run `walrus-cli cluster level 3`";
-
-    internal const string UnusedNeedsLevel = "invalid request: RELEASE with unused needs format level 4; run `walrus-cli cluster level 4`";
-
     internal const string InvalidDelay = "invalid request: the delay of RELEASE must be from 0 to 43200000 ms";
-
-    internal const string NeedsLevelFive =
-        "invalid request: isolate, alone and delay need format level 5; run `walrus-cli cluster level 5`";
-
-    internal const string KeepNeedsLevel = "invalid request: RECEIVE with keep needs format level 4; run `walrus-cli cluster level 4`";
 
     /// <summary>The group argument is missing.</summary>
     public static string RequiresGroup(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a group";
@@ -59,10 +49,6 @@ internal static class GroupErrors
     /// <summary>The group name is invalid or reserved. An overlong name is truncated in the message.</summary>
     public static string InvalidGroupName(string name) =>
         name.Length <= NameRules.CharsMax ? $"invalid group name {name}" : $"invalid group name {name[..NameRules.CharsMax]}...";
-
-    /// <summary>The group name has characters that are allowed only from cluster format level 1.</summary>
-    public static string NameNeedsLevel(CursorName name) =>
-        $"invalid group name {name}: use only [a-zA-Z0-9._-], or raise the format level with `walrus-cli cluster level 1`";
 
     /// <summary>A receipt (the token that RECEIVE returns with each entry) is malformed.</summary>
     public static string InvalidReceipt(string receipt) =>

@@ -8,8 +8,6 @@ internal static class MirrorTexts
 
     public const string ConditionFailed = "condition failed: the log has another end offset, or the topic was recreated or promoted";
 
-    public const string NeedsLevel = "invalid request: mirrors and APPEND-AT need format level 3; run `walrus-cli cluster level 3`";
-
     public static string ReadOnly(TopicName topic) =>
         $"invalid request: topic {topic} is a read-only mirror; change its source, or run `walrus-cli mirror promote`";
 }

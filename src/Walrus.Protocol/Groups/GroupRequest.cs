@@ -59,36 +59,33 @@ internal sealed record GroupRequest
     /// <summary>SEEK: the partition; null for all of them. Not checked against the topic.</summary>
     public int? Partition { get; init; }
 
-    /// <summary>TAKE, RECEIVE: whether each payload is a record batch with the key, headers and timestamp. Needs format level 3.</summary>
+    /// <summary>TAKE, RECEIVE: whether each payload is a record batch with the key, headers and timestamp.</summary>
     public bool IsWhole { get; init; }
 
     /// <summary>
     /// RECEIVE with <see cref="IsWhole"/>: whether a record is redelivered beyond the delivery limit if the group has no dead-letter topic.
-    /// The consumer then writes the dead letters. Needs format level 4.
+    /// The consumer then writes the dead letters.
     /// </summary>
     public bool KeepsExhausted { get; init; }
 
-    /// <summary>RELEASE: whether the records return at once, without counting an attempt. Needs format level 4.</summary>
+    /// <summary>RELEASE: whether the records return at once, without counting an attempt.</summary>
     public bool IsUnused { get; init; }
 
     /// <summary>
     /// RECEIVE with <see cref="KeepsExhausted"/>: whether the consumer runs each <see cref="DeliveredEntry.IsSuspect"/> record alone. An
-    /// expired lock then exhausts a record only after <see cref="RunsAlone"/>. Needs format level 5.
+    /// expired lock then exhausts a record only after <see cref="RunsAlone"/>.
     /// </summary>
     public bool IsolatesSuspects { get; init; }
 
-    /// <summary>EXTEND: whether the consumer now runs the record alone, so that a crash counts against it. Needs format level 5.</summary>
+    /// <summary>EXTEND: whether the consumer now runs the record alone, so that a crash counts against it.</summary>
     public bool RunsAlone { get; init; }
 
-    /// <summary>
-    /// RELEASE: the delay that replaces the group's backoff, in whole milliseconds, at most 12 hours. Needs
-    /// format level 5.
-    /// </summary>
+    /// <summary>RELEASE: the delay that replaces the group's backoff, in whole milliseconds, at most 12 hours.</summary>
     public TimeSpan? Delay { get; init; }
 
     /// <summary>
-    /// Why the records have failed, truncated to 512 bytes. For REJECT, it is the message of the dead letters, and ignored below format
-    /// level 4. For RELEASE, operators see it as the last error, and it is ignored below level 5.
+    /// Why the records have failed, truncated to 512 bytes. For REJECT, it is the message of the dead letters. For RELEASE, operators see
+    /// it as the last error.
     /// </summary>
     public string? Reason { get; init; }
 

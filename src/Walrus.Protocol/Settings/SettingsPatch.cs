@@ -32,7 +32,7 @@ public sealed record SettingsPatch
     /// </summary>
     public SettingChange<long> RetentionBytes { get; init; }
 
-    /// <summary>The hash function that maps keys to partitions. Needs format level 2.</summary>
+    /// <summary>The hash function that maps keys to partitions.</summary>
     public SettingChange<Partitioner> Partitioner { get; init; }
 
     /// <summary>

@@ -16,7 +16,7 @@ public abstract record AccessChange
 /// <summary>Creates a user, or replaces it completely.</summary>
 public sealed record SetUser(User User) : AccessChange;
 
-/// <summary>Deletes a user and all its grants. Superseded by <see cref="RevokeUser"/> from format level 2.</summary>
+/// <summary>Deletes a user and all its grants. Only Raft logs of format level 1 contain it.</summary>
 public sealed record DropUser(string Name) : AccessChange;
 
 /// <summary>
@@ -79,25 +79,6 @@ public static class AccessChanges
             : after.Mode == AccessMode.Required && !after.HasAdministrator ? AccessRejection.NoAdministrator
             : AccessRejection.None;
         return (rejection == AccessRejection.None ? after with { Version = table.Version + 1 } : table, rejection);
-    }
-
-    /// <summary>Returns the changes that delete a user. They depend on the cluster's format level, <paramref name="level"/>.</summary>
-    public static IEnumerable<AccessChange> DeleteUser(AccessTable table, string name, FormatLevel level)
-    {
-        if (level >= FormatLevel.Two)
-        {
-            return [new RevokeUser(name)];
-        }
-
-        // Format level 1 cannot record that a name is revoked, so certificates and tokens with that name can still log in. Keep the user's
-        // deny grants, and deny it every resource type that a wildcard or certificate subject grant could allow.
-        IEnumerable<Grant> denials = table.Grants
-            .Where(grant => grant.IsDenied ? grant.User == name : grant.User == Grant.Any || SubjectName.Normalize(grant.User) is not null)
-            .Select(grant => grant.IsDenied ? grant : DenyAll(grant.Resource));
-        return [new DropUser(name), .. denials.Distinct().Select(static grant => new AddGrant(grant))];
-
-        Grant DenyAll(ResourceKind kind) => new(
-            name, Grant.Any, kind, kind == ResourceKind.Cluster ? Grant.ClusterName : Grant.Any, NamePattern.Literal, Operation.All, true);
     }
 
     private static bool IsValid(AccessChange change) => change switch

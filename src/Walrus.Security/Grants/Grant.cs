@@ -92,7 +92,7 @@ public readonly record struct Grant(
     /// <summary>The fixed name of the cluster resource.</summary>
     public const string ClusterName = "kafka-cluster";
 
-    /// <summary>Whether <see cref="User"/> names a group of a token's groups claim. Requires format level 4.</summary>
+    /// <summary>Whether <see cref="User"/> names a group of a token's groups claim.</summary>
     public bool IsGroup { get; init; }
 
     /// <summary>Whether all fields are valid.</summary>

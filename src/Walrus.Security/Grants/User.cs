@@ -8,10 +8,10 @@ public enum LoginBy : byte
     /// <summary>Neither, unless a flag of the node allows it.</summary>
     Password = 0,
 
-    /// <summary>A client certificate, but no token. Requires format level 5.</summary>
+    /// <summary>A client certificate, but no token.</summary>
     Certificate = 1,
 
-    /// <summary>A token, but no client certificate. Requires format level 5.</summary>
+    /// <summary>A token, but no client certificate.</summary>
     Token = 2,
 }
 

@@ -72,9 +72,6 @@ internal readonly record struct IntakeRules()
     /// <summary>An ASCII header name to look for in any letter case, without the cost of a <see cref="Visitor"/>.</summary>
     public string? WatchedHeader { get; init; }
 
-    /// <summary>The cluster's format level. Below level 5, compressed data that declares a size of 0 is rejected.</summary>
-    public FormatLevel Level { get; init; }
-
     /// <summary>
     /// True for records that an older release may have accepted. If Kafka's Java client cannot read their varints, the batch is encoded
     /// again, uncompressed, instead of being rejected.
@@ -128,12 +125,6 @@ internal sealed class BatchIntake : IDisposable
         if (!header.IsCompressed)
         {
             return Take(bytes, header, span, rules);
-        }
-
-        // Older releases loop forever on such a batch.
-        if (rules.Level < FormatLevel.Five && _codecs.Find(header.Compression)?.ClaimedBytes(span[BatchHeader.Bytes..]) == 0)
-        {
-            return new IntakeResult(IntakeFault.Compression, default, []);
         }
 
         using RecordBuffer room = new();

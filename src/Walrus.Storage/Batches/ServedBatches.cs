@@ -31,16 +31,14 @@ internal sealed class ServedBatches : IDisposable
     public int BufferBytes => _buffer.Length;
 
     /// <summary>
-    /// Records in a validated batch that its producer chose its codec, so that the batch is served compressed. The CRC stays valid.
+    /// Records in a validated batch that its producer chose its codec and that every client can read it. It is then served compressed, and
+    /// no Fetch checks it again. The CRC stays valid.
     /// </summary>
-    public static void RecordProducerCodec(Span<byte> batch) => RecordProducerCodec(batch, FormatLevel.Four);
-
-    /// <summary>From level 5, also records that every client can read the batch, so that no Fetch checks it again.</summary>
-    public static void RecordProducerCodec(Span<byte> batch, FormatLevel level)
+    public static void RecordProducerCodec(Span<byte> batch)
     {
         if (BatchHeader.TryRead(batch, out BatchHeader header) && header.IsCompressed)
         {
-            BatchHeader.WriteLeaderEpoch(batch, level < FormatLevel.Five ? ProducerCodecTag(header) : ReadableTag(header));
+            BatchHeader.WriteLeaderEpoch(batch, ReadableTag(header));
         }
     }
 

@@ -121,7 +121,7 @@ public sealed class CutoverPropertyTests
         seen.AddRange(shared.Order(StringComparer.Ordinal));
         for (byte key = 0; key < 16; key++)
         {
-            seen.Add($"key {key} in {(await client.PutAsync(Jobs.Topic, new EntryData("new") { Key = new[] { key } }))?.Partition}");
+            seen.Add($"key {key} in {(await client.PutAsync(Jobs.Topic, new EntryData("new") { Key = new[] { key } })).Partition}");
         }
 
         return seen;

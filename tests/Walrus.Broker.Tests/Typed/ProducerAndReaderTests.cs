@@ -55,7 +55,7 @@ public sealed class ProducerAndReaderTests : TypedClientFixture
         foreach (byte key in "abcdefgh"u8.ToArray())
         {
             (await Connection.Producer.ProduceAsync(Topic, $"{(char)key}", "")).Partition
-                .ShouldBe((await Connection.Admin.PutAsync(Topic, new EntryData("") { Key = new[] { key } }))!.Value.Partition);
+                .ShouldBe((await Connection.Admin.PutAsync(Topic, new EntryData("") { Key = new[] { key } })).Partition);
         }
     }
 

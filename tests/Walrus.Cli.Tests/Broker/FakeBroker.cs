@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json.Nodes;
+using Walrus.Protocol;
 using Walrus.Testing.Network;
 
 namespace Walrus.Cli.Tests.Broker;
@@ -40,9 +42,6 @@ internal sealed class FakeBroker : IAsyncDisposable
     public int SegmentEntries { get; init; } = 1_000_000;
 
     public int FrameBytesMax { get; init; } = 1024 * 1024;
-
-    /// <summary>False to answer STATE as the first Walrus does, without our extension.</summary>
-    public bool HasPartitionsInState { get; init; } = true;
 
     /// <summary>Decides each request's fate, under the broker's lock, by the request's text and its number from 1.</summary>
     public Func<string, int, Fate> Script { get; set; } = (_, _) => Fate.Answer;
@@ -129,24 +128,19 @@ internal sealed class FakeBroker : IAsyncDisposable
         }
 
         var words = text.Split(' ', 3);
-        if (words[0] is "METRICS")
+        if (Describe(words[0]) is { } description)
         {
-            return Utf8(
-                "{\"id\":1,\"state\":\"Leader\",\"current_leader\":1,\"current_term\":4,\"last_log_index\":57,"
-                    + "\"last_applied\":{\"index\":57},\"membership_config\":{\"membership\":{\"configs\":[[1]],\"nodes\":{\"1\":{}}}},"
-                    + "\"replication\":{\"1\":{\"index\":57}}}");
+            return Utf8(description);
         }
 
-        if (words[0] is "TOPICS")
-        {
-            var topics = Topics.OrderBy(pair => pair.Key, StringComparer.Ordinal)
-                .Select(pair => $"{{\"name\":\"{pair.Key}\",\"partitions\":{pair.Value.Partitions.Length}}}");
-            return Utf8($"{{\"topics\":[{string.Join(',', topics)}]}}");
-        }
-
-        if (words.Length < 2 || words[0] is "LIST-OFFSETS")
+        if (words.Length < 2)
         {
             return Utf8("ERR unknown command");
+        }
+
+        if (words[0] is "LIST-OFFSETS")
+        {
+            return ListOffsets(JsonNode.Parse(text[words[0].Length..])!);
         }
 
         if (words[0] is "REGISTER")
@@ -165,15 +159,62 @@ internal sealed class FakeBroker : IAsyncDisposable
             case "PUT":
                 topic.Put(body[(words[0].Length + words[1].Length + 2)..]);
                 return Utf8("OK");
+            case "PRODUCE":
+                return Utf8("ERR invalid frame length"); // An import then sends single lines, as it does to several partitions.
             case "GET":
                 return topic.Get() is { } next ? [.. "OK "u8, .. next] : Utf8("EMPTY");
             case "STATE":
-                return Utf8(topic.State(HasPartitionsInState));
+                return Utf8(topic.State());
             case "FETCH":
                 return Fetch(topic, words[1], [.. words[2].Split(' ').Select(long.Parse)]);
+            case "READ":
+                return Read(topic, [.. words[2].Split(' ').Take(3).Select(int.Parse)]);
             default:
                 return Utf8("ERR unknown command");
         }
+    }
+
+    /// <summary>Responds to the commands that have no arguments. Returns null for all others.</summary>
+    private string? Describe(string command)
+    {
+        var topics = Topics.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+            .Select(pair => $"{{\"name\":\"{pair.Key}\",\"partitions\":{pair.Value.Partitions.Length}}}");
+        return command switch
+        {
+            "METRICS" => "{\"id\":1,\"state\":\"Leader\",\"current_leader\":1,\"current_term\":4,\"last_log_index\":57,"
+                + "\"last_applied\":{\"index\":57},\"membership_config\":{\"membership\":{\"configs\":[[1]],\"nodes\":{\"1\":{}}}},"
+                + "\"replication\":{\"1\":{\"index\":57}}}",
+            "TOPICS" => $"{{\"topics\":[{string.Join(',', topics)}]}}",
+            "PRODUCER" => "OK 1 0",
+            _ => null,
+        };
+    }
+
+    private byte[] Read(FakeTopic topic, int[] place)
+    {
+        var segmentBase = (place[1] - 1L) * SegmentEntries;
+        return topic.Fetch(place[0], place[1], place[2]) is { } entry
+            ? FakeRead.Response(segmentBase, segmentBase + place[2], entry)
+            : Utf8("EMPTY");
+    }
+
+    /// <summary>Finds the last records of one partition, which is all that <c>tail</c> asks for.</summary>
+    private byte[] ListOffsets(JsonNode request)
+    {
+        var (name, partition) = ((string)request["topic"]!, (int?)request["partitions"]?[0] ?? 0);
+        if (!Topics.TryGetValue(name, out var topic))
+        {
+            return Utf8($"ERR unknown topic {name}");
+        }
+
+        if (partition >= topic.Partitions.Length)
+        {
+            return Utf8($"ERR unknown partition {partition} of topic {name}");
+        }
+
+        var end = topic.Partitions[partition].Count;
+        var offset = Math.Max(0, end - LogPosition.Parse((string?)request["to"])!.Value.Value);
+        return Utf8($$"""{"partitions":[{"partition":{{partition}},"offset":{{offset}},"end":{{end}}}]}""");
     }
 
     private static byte[] Fetch(FakeTopic topic, string name, long[] numbers)

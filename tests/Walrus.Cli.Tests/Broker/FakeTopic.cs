@@ -20,12 +20,12 @@ internal sealed class FakeTopic(int partitions, int segmentEntries)
         return index < segmentEntries && at < Partitions[partition].Count ? Partitions[partition][(int)at] : null;
     }
 
-    public string State(bool withPartitions)
+    public string State()
     {
         var all = Enumerable.Range(0, Partitions.Length).Select(partition =>
             $"{{\"partition\":{partition},{Fields(partition)},\"start_offset\":0,\"end_offset\":{Partitions[partition].Count}}}");
         var leaders = string.Join(',', Enumerable.Range(1, CurrentSegment(0)).Select(segment => $"\"{segment}\":1"));
-        var extension = withPartitions ? $",\"partitions\":[{string.Join(',', all)}]" : string.Empty;
+        var extension = $",\"partitions\":[{string.Join(',', all)}]";
         return $"{{{Fields(0)},\"segment_leaders\":{{{leaders}}}{extension}}}";
     }
 

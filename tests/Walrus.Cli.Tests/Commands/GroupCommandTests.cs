@@ -35,33 +35,18 @@ public sealed class GroupCommandTests
         List<string> asked = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["DESCRIBE-GROUP"],
             Answers = request =>
             {
-                if (IsNewer(request))
-                {
-                    return "ERR unknown command";
-                }
-
-                if (request.EndsWith(" whole", StringComparison.Ordinal))
-                {
-                    return "ERR RECEIVE takes no further arguments";
-                }
-
                 Remember(asked, request);
                 return request.StartsWith("RECEIVE", StringComparison.Ordinal) ? "OK 2\n0 5 1 0.5.1.9 1\na\n1 6 2 1.6.1.9 1\nb\n"
                     : "OK 1 1.6.1.9";
             },
         };
 
-        var (code, output, error) =
-            await Run(broker, "consume", "logs", "-g", "billing", "--ack", "--visibility", "2m", "--count", "2", "--output", "json");
-        code.ShouldBe(0);
-        output.ShouldBe(
-            """
-            {"topic":"logs","partition":0,"offset":5,"count":1,"receipt":"0.5.1.9","value":"a","key":null,"headers":[],"timestamp":null}
-            {"topic":"logs","partition":1,"offset":6,"count":2,"receipt":"1.6.1.9","value":"b","key":null,"headers":[],"timestamp":null}
-
-            """.ReplaceLineEndings("\n"));
+        var (code, output, error) = await Run(broker, "consume", "logs", "-g", "billing", "--ack", "--visibility", "2m", "--count", "2");
+        code.ShouldBe(0, error);
+        output.ShouldBe("a\nb\n");
         error.ShouldMention("offset 6", "partition 1", "redelivered");
         asked.ShouldBe(["RECEIVE logs billing 120000 2 0", "ACK logs billing 0.5.1.9 1.6.1.9"]);
     }
@@ -174,15 +159,13 @@ public sealed class GroupCommandTests
         {
             Answers = request =>
             {
-                if (IsNewer(request))
+                if (Describe(request) is { } document)
                 {
-                    return "ERR unknown command";
+                    return document;
                 }
 
                 Remember(asked, request);
-                return request == "GROUPS logs" ? """{"topic":"logs","groups":["a","b"]}"""
-                    : request == "GROUPS none" ? """{"topic":"none","groups":[]}"""
-                    : "OK";
+                return "OK";
             },
         };
 
@@ -196,8 +179,7 @@ public sealed class GroupCommandTests
         (await Run(broker, "groups", "seek", "logs", "a", "start")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "seek", "logs", "a", "17", "--partition", "2")).Out.ShouldBe("OK\n");
         (await Run(broker, "groups", "delete", "logs", "a")).Out.ShouldBe("OK\n");
-        asked.Where(request => !request.StartsWith("GROUPS", StringComparison.Ordinal))
-            .ShouldBe(["SEEK logs a start", "SEEK logs a 17 2", "FORGET logs a"]);
+        asked.ShouldBe(["SEEK logs a start", "SEEK logs a 17 2", """DESCRIBE-QUEUE {"topic":"logs","group":"a"}""", "FORGET logs a"]);
     }
 
     [Theory]
@@ -226,9 +208,9 @@ public sealed class GroupCommandTests
             Unsupported = ["STATE"],
             Answers = request =>
             {
-                if (IsNewer(request))
+                if (Describe(request) is { } document)
                 {
-                    return "ERR unknown command";
+                    return document;
                 }
 
                 Remember(asked, request);
@@ -240,7 +222,6 @@ public sealed class GroupCommandTests
                     "RELEASE" or "EXTEND" => "OK 1",
                     "GROUP" => Billing,
                     "DESCRIBE-QUEUE" => "ERR unknown command",
-                    "GROUPS" => """{"topic":"logs","groups":["a"]}""",
                     _ => "OK",
                 };
             },
@@ -261,7 +242,7 @@ public sealed class GroupCommandTests
         [
             "RECEIVE logs g 30000 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9",
             "EXTEND logs g 60000 0.5.1.9", "SEEK logs g end 1", "GROUP logs g",
-            """DESCRIBE-QUEUE {"topic":"logs","group":"g"}""", "GROUPS logs", "FORGET logs g",
+            """DESCRIBE-QUEUE {"topic":"logs","group":"g"}""", "FORGET logs g",
         ]);
     }
 
@@ -274,7 +255,16 @@ public sealed class GroupCommandTests
         Walrus.Cli.Shell.ShellLineParser.Parse(line).Error.ShouldMention(problem, usage);
 
     /// <summary>The scripted broker lacks the commands of later releases, so these tests also cover the CLI's fallback.</summary>
-    private static bool IsNewer(string request) => request.Split(' ')[0] is "READ" or "LIST-GROUPS" or "DESCRIBE-GROUP";
+    /// <summary>Responds for a cluster with the native groups a and b of the topic logs. Returns null for other requests.</summary>
+    private static string? Describe(string request) => request.Split(' ')[0] switch
+    {
+        "LIST-GROUPS" when request.Contains("logs", StringComparison.Ordinal) => $$"""{"groups":[{{Summary("a")}},{{Summary("b")}}]}""",
+        "LIST-GROUPS" or "DESCRIBE-GROUP" => """{"groups":[]}""",
+        _ => null,
+    };
+
+    private static string Summary(string group) =>
+        $$"""{"group":"{{group}}","kind":"native","state":null,"members":null,"topics":["logs"]}""";
 
     private static int Remember(List<string> asked, string request)
     {

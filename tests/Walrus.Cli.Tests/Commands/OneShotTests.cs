@@ -47,20 +47,6 @@ public sealed class OneShotTests
     }
 
     [Fact]
-    public async Task Put_InputIsNotUtf8ForABrokerThatTakesText_IsRefusedWithAdvice()
-    {
-        await using var broker = new FakeBroker();
-        broker.Register("logs");
-        using var harness = new CliHarness { Input = new MemoryStream([0xC3, 0x28]) };
-
-        var result = await harness.RunAsync("put", "logs", "-", "--addr", broker.Address);
-
-        result.Code.ShouldBe(1);
-        result.Error.ShouldMention("only text");
-        broker.Entries("logs").ShouldBeEmpty();
-    }
-
-    [Fact]
     public async Task Put_UnknownTopic_ExitsWith1AndAdvice()
     {
         await using var broker = new FakeBroker();
@@ -270,17 +256,6 @@ public sealed class OneShotTests
     }
 
     [Fact]
-    public async Task Tail_BrokerTellsNoEnd_FindsItByAsking()
-    {
-        await using var broker = new FakeBroker { SegmentEntries = 4, HasPartitionsInState = false };
-        broker.Put("logs", [.. Enumerable.Range(0, 7).Select(number => $"e{number}")]);
-
-        (await Run(broker, "tail", "logs", "--lines", "5")).Out.ShouldBe(Lines(2, 7));
-        (await Run(broker, "export", "logs")).Out.ShouldBe(Lines(0, 7));
-        (await Run(broker, "state", "logs")).Out.ShouldContain("open    ?");
-    }
-
-    [Fact]
     public async Task Put_OfWhichTheBrokerDoesNotKnowWhetherItIsStored_SaysSo()
     {
         await using var broker = new FakeBroker();
@@ -312,7 +287,7 @@ public sealed class OneShotTests
         await using var broker = new FakeBroker();
         broker.Put("logs", "a", "b");
         broker.Answers = request => request == "STATE logs"
-            ? broker.Topics["logs"].State(withPartitions: true).Replace(",\"end_offset\":2", string.Empty, StringComparison.Ordinal)
+            ? broker.Topics["logs"].State().Replace(",\"end_offset\":2", string.Empty, StringComparison.Ordinal)
             : null;
         using var directory = new TempDirectory();
         var copy = directory.File("copy.txt");

@@ -12,7 +12,7 @@ public sealed class SilentNodeTests
     [Fact]
     public async Task State_FirstAddressIsFrozen_SucceedsAtTheNext()
     {
-        await using var frozen = new FakeServer();
+        await using var frozen = new FakeServer { Greeting = null };
         await using var live = new FakeBroker();
         live.Register("logs");
         using var harness = new CliHarness
@@ -30,7 +30,7 @@ public sealed class SilentNodeTests
     [Fact]
     public async Task Put_TimeoutIsShorterThanTheSilenceTimeout_SucceedsAtTheNextAddress()
     {
-        await using var frozen = new FakeServer();
+        await using var frozen = new FakeServer { Greeting = null };
         await using var live = new FakeBroker();
         live.Register("logs");
         using var harness = new CliHarness { Time = TimeProvider.System, SilenceTimeout = TimeSpan.FromHours(1) };

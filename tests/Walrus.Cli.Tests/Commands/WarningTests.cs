@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Walrus.Cli.Tests.Import;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -210,6 +211,16 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
 
         bench.Error.ShouldContain("exists");
         (await SucceedAsync("consume $-1 -n 1")).Out.ShouldBe("kept\n");
+    }
+
+    [Fact]
+    public async Task Consume_InAGroupAsJson_PrintsTheDeliveryAndTheWholeRecord()
+    {
+        var result = await SucceedAsync("register $; put $ a -k k; consume $ --group g --output json");
+
+        var record = JsonNode.Parse(result.Out)!;
+        ((long)record["offset"]!, (int)record["count"]!, (string?)record["key"], (string?)record["value"]).ShouldBe((0, 1, "k", "a"));
+        ((string?)record["receipt"]).ShouldNotBeNullOrEmpty();
     }
 
     /// <summary>Runs commands that are separated by semicolons, and returns the last result.</summary>

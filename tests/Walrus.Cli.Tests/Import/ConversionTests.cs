@@ -32,7 +32,7 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
                 Headers = [.. Enumerable.Range(0, random.Next(3)).Select(_ => KeyValuePair.Create(Text(), Field()))],
                 Time = DateTimeOffset.FromUnixTimeMilliseconds(random.NextInt64(-1, 1_700_000_000_000)),
             };
-            var place = (await client.PutAsync(_topic, entry, number % 4))!.Value;
+            var place = await client.PutAsync(_topic, entry, number % 4);
             return Show(place.Partition, place.Offset, entry);
         }));
 

@@ -108,7 +108,7 @@ public sealed class ImportFailureTests
         };
         broker.Answers = request =>
         {
-            var isFirst = !isAway && request.StartsWith("FETCH ", StringComparison.Ordinal);
+            var isFirst = !isAway && request.StartsWith("READ ", StringComparison.Ordinal);
             isAway |= isFirst;
             return isFirst ? "ERR unavailable: nobody leads" : null;
         };
@@ -189,7 +189,7 @@ public sealed class ImportFailureTests
         await using var broker = new FakeBroker { Script = (request, _) => request == "PUT logs a" ? Fate.DropAfter : Fate.Answer };
         broker.Answers = request =>
         {
-            if (!request.StartsWith("FETCH ", StringComparison.Ordinal))
+            if (!request.StartsWith("READ ", StringComparison.Ordinal))
             {
                 return null;
             }

@@ -163,13 +163,25 @@ public sealed class ImportTests
         using var directory = new TempDirectory();
         var file = Write(directory, "in", Sample(50));
         await using var broker = new FakeBroker();
-        var refuse = true;
-        broker.Script = (text, _) => refuse && text.StartsWith("PUT logs 40 ", StringComparison.Ordinal) ? Fate.DropAfter : Fate.Answer;
+        var clock = new RecordingClock { StandsStill = true };
+        var isDown = false;
+        broker.Script = (text, _) =>
+        {
+            if (isDown)
+            {
+                clock.MoveOn(TimeSpan.FromMinutes(1));
+                return Fate.DropBefore;
+            }
 
-        var failed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume", "--retry-for", "1ms");
-        failed.Code.ShouldBe(3);
+            isDown = text.StartsWith("PUT logs 40 ", StringComparison.Ordinal);
+            return isDown ? Fate.DropAfter : Fate.Answer;
+        };
+        using var harness = new CliHarness { Time = clock };
+
+        var failed = await harness.RunAsync("import", file, "--topic", "logs", "--resume", "--addr", broker.Address);
+        failed.Code.ShouldBe(3, failed.Error);
         failed.Error.ShouldMention("40 lines", "continue with --resume");
-        refuse = false;
+        broker.Script = (_, _) => Fate.Answer;
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         var again = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
@@ -365,9 +377,9 @@ public sealed class ImportTests
         (await OneShotTests.Run(broker, "export", "logs", "--values-only")).Out.ShouldBe("a\nc\nb\nB\n");
         (await OneShotTests.Run(broker, "export", "logs", "-", "--output", "json")).Out.ShouldBe(
             """
-            {"partition":0,"segment":1,"index":0,"offset":0,"value":"a","key":null,"headers":[],"timestamp":null}
-            {"partition":0,"segment":1,"index":1,"offset":1,"value":"c","key":null,"headers":[],"timestamp":null}
-            {"partition":1,"segment":1,"index":0,"offset":0,"value":"b\nB","key":null,"headers":[],"timestamp":null}
+            {"partition":0,"segment":1,"index":0,"offset":0,"value":"a","key":null,"headers":[],"timestamp":0,"time":"1970-01-01T00:00:00+00:00"}
+            {"partition":0,"segment":1,"index":1,"offset":1,"value":"c","key":null,"headers":[],"timestamp":0,"time":"1970-01-01T00:00:00+00:00"}
+            {"partition":1,"segment":1,"index":0,"offset":0,"value":"b\nB","key":null,"headers":[],"timestamp":0,"time":"1970-01-01T00:00:00+00:00"}
 
             """.ReplaceLineEndings("\n"));
     }

@@ -47,7 +47,7 @@ public sealed class ImportTimingTests
             }
 
             // The first look meets the end after "a", and asks for the state to be sure; then "b", delayed, lands after all.
-            looks += dropped && text.StartsWith("FETCH logs 1 1", StringComparison.Ordinal) ? 1 : 0;
+            looks += dropped && text.StartsWith("READ logs 0 1 1", StringComparison.Ordinal) ? 1 : 0;
             if (looks == 1 && text.StartsWith("STATE", StringComparison.Ordinal))
             {
                 looks++;

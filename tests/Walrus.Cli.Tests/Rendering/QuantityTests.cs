@@ -74,24 +74,6 @@ public sealed class QuantityTests
         ProgressText.Bar(progress, width).Length.ShouldBeLessThan(width);
     }
 
-    [Fact]
-    public void EndSearch_AnyLength_FindsItInFewQuestions()
-    {
-        foreach (var length in Enumerable.Range(0, 300).Select(number => (long)number).Append(1_000_000).Append(long.MaxValue / 4))
-        {
-            var search = new SegmentEndSearch();
-            var questions = 0;
-            while (!search.IsDone)
-            {
-                search.Found(search.Probe < length);
-                questions++;
-            }
-
-            search.End.ShouldBe(length);
-            questions.ShouldBeLessThanOrEqualTo(2 + (2 * (64 - System.Numerics.BitOperations.LeadingZeroCount((ulong)length))));
-        }
-    }
-
     [Theory]
     [InlineData(null, null, false, 100, 10, false)]
     [InlineData(null, 3L, false, 107, 3, false)]
@@ -109,7 +91,11 @@ public sealed class QuantityTests
     {
         var extent = new TopicExtent(new Offset(20), new Offset(110));
 
-        TailRange.Decide(new TailRequest("logs", 0, from, lines, follow), extent, linesDefault: 10)
+        TailRange.Decide(
+            new TailRequest("logs", 0, from, lines, follow),
+            extent,
+            linesDefault: 10,
+            from is null ? Math.Max(0, 110 - (lines ?? 10)) : null)
             .ShouldBe(new TailRange(new Offset(first), count, pastEnd));
     }
 }

@@ -33,25 +33,6 @@ public sealed class ClientBoundTests
     }
 
     [Fact]
-    public void ReadAhead_ByDefault_GrowsToTheBoundAndNotBeyond()
-    {
-        ReadAhead ahead = new(new ReadOptions().ReadAhead);
-        int largest = 0;
-        for (int entry = 0; entry < 100; entry++)
-        {
-            ahead.Hit(payloadBytes: 1);
-            largest = Math.Max(largest, ahead.Window);
-        }
-
-        largest.ShouldBe(ReadOptions.AheadEntriesDefault);
-    }
-
-    /// <summary>A reader that fills all places would make the client's other requests wait behind its whole window.</summary>
-    [Fact]
-    public void ReadAhead_OfOneReaderByDefault_LeavesPlacesForOthers() =>
-        ReadOptions.AheadEntriesDefault.ShouldBeLessThan(WalrusClientOptions.InFlightRequestsDefault);
-
-    [Fact]
     public void Write_ReachesItsTargetWithTheLastFrameAndNoFurther()
     {
         const int PayloadBytes = 1_000;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
+using System.Threading.Channels;
 using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests.Silence;
@@ -10,13 +10,14 @@ internal sealed class FreezableNode : IAsyncDisposable
 {
     private const string Probe = "WHOAMI";
 
-    private readonly FakeServer _server = new();
+    private readonly FakeServer _server = new() { Greeting = null };
     private readonly Func<string, Task<string>> _respond;
     private readonly Task _accepting;
     private volatile TaskCompletionSource? _frozen;
     private volatile int _frozenConnections;
     private int _accepted;
     private int _closed;
+    private int _probes;
 
     public FreezableNode(Func<string, string> respond)
         : this(request => Task.FromResult(respond(request)))
@@ -34,12 +35,14 @@ internal sealed class FreezableNode : IAsyncDisposable
     public IPEndPoint Endpoint => new(IPAddress.Loopback, _server.Port);
 
     /// <summary>The response to a probe, or null to close its connection.</summary>
-    public string? ProbeResponse { get; init; } = "{}";
+    public string? ProbeResponse { get; init; } = FakePeer.CurrentGreeting;
 
     /// <summary>The requests that have arrived, except probes.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
     public int Accepted => Volatile.Read(ref _accepted);
+
+    public int Probes => Volatile.Read(ref _probes);
 
     public int Closed => Volatile.Read(ref _closed);
 
@@ -69,7 +72,7 @@ internal sealed class FreezableNode : IAsyncDisposable
                 _ = ServeAsync(peer, Interlocked.Increment(ref _accepted));
             }
         }
-        catch (Exception disposed) when (disposed is SocketException or ObjectDisposedException)
+        catch (ChannelClosedException)
         {
             // The test has ended.
         }
@@ -79,7 +82,11 @@ internal sealed class FreezableNode : IAsyncDisposable
     {
         while (await peer.TryReadAsync() is { } request)
         {
-            if (request != Probe)
+            if (request == Probe)
+            {
+                Interlocked.Increment(ref _probes);
+            }
+            else
             {
                 Requests.Enqueue(request);
             }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests.Silence;
 
@@ -108,7 +109,7 @@ public sealed class SilentNodeTests
     }
 
     [Theory]
-    [InlineData("{}", 1)]
+    [InlineData(FakePeer.CurrentGreeting, 1)]
     [InlineData("ERR unknown command", 1)]
     [InlineData("ERR too many connections", 2)]
     [InlineData(null, 2)]
@@ -141,13 +142,15 @@ public sealed class SilentNodeTests
     }
 
     [Fact]
-    public async Task Connect_OnlyOneAddress_WaitsForNoResponse()
+    public async Task Connect_OnlyNodeIsFrozen_FailsAtTheConnectTimeout()
     {
         await using FreezableNode only = new(static _ => "OK");
-        await using WalrusClient client = new(Options(only));
+        WalrusClientOptions options = Options(only);
+        options.ConnectTimeout = Tick;
+        await using WalrusClient client = new(options);
         only.Freeze();
 
-        await client.ConnectAsync().Soon();
+        await Should.ThrowAsync<ConnectionFailedException>(TickUntilAsync(client.ConnectAsync()));
     }
 
     [Fact]
@@ -230,7 +233,7 @@ public sealed class SilentNodeTests
         await using WalrusClient client = new(options);
         frozen.Freeze();
         Task connecting = client.ConnectAsync();
-        await Wait.UntilAsync(() => !frozen.Requests.IsEmpty);
+        await Wait.UntilAsync(() => frozen.Probes > 0);
         _time.Advance(options.ConnectTimeout);
         await Should.ThrowAsync<ConnectionFailedException>(connecting.Soon());
 
@@ -242,6 +245,7 @@ public sealed class SilentNodeTests
     {
         await using FreezableNode balancer = new(static _ => "{}");
         await using WalrusClient client = new(Options(balancer));
+        await client.ConnectAsync().Soon();
         balancer.Freeze(connections: 3); // The client's, its probe, and one of the search.
 
         await TickUntilAsync(client.StateJsonAsync("logs"));
@@ -250,7 +254,7 @@ public sealed class SilentNodeTests
     }
 
     [Theory]
-    [InlineData("{}")]
+    [InlineData(FakePeer.CurrentGreeting)]
     [InlineData("ERR unknown command")]
     [InlineData("ERR too many connections")]
     [InlineData(null)]

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Tests.Balancing;
 /// <summary>Unless a test specifies otherwise, a disk holds 1,000 bytes and a segment 10.</summary>
 public sealed class BalancePolicyTests
 {
-    private readonly Scene _scene = Of(4, level: 3);
+    private readonly Scene _scene = Of(4);
 
     [Theory]
     [InlineData(100, 1_000, 750)]

@@ -7,7 +7,7 @@ internal static class CompactedScene
 {
     public static PartitionId Id => Partition(1);
 
-    public static Scene Create(int level = 2)
+    public static Scene Create(int level = 5)
     {
         Scene scene = Of(3, level);
         scene.Does(Scene.Create("table", On(1, 2, 3)) with { Configuration = WithPolicy("compact") });

@@ -79,7 +79,7 @@ public sealed class SealOperationTests
     [InlineData(SealStatus.Sealed, 1, 2)]
     public async Task Run_OfASegmentWithOneCopy_GoesOnWithItOnlyWhenItNeverHeldAnything(SealStatus fate, long end, int segments)
     {
-        Scene scene = Of(1, level: 1);
+        Scene scene = Of(1);
         scene.Does(Create("logs", On(1)));
         scene.Does(Register(1, incarnation: 2));
         FakeCluster cluster = new(scene);
@@ -98,16 +98,14 @@ public sealed class SealOperationTests
     }
 
     [Theory]
-    [InlineData(3, 3, 2, 1, true)]
-    [InlineData(5, 5, 4, 1, true)]
-    [InlineData(3, 2, 2, 1, false)] // The topic wants no more.
-    [InlineData(2, 3, 2, 1, false)] // There is no node for more.
-    [InlineData(5, 5, 3, 1, false)] // Its seal quorum is an ack quorum.
-    [InlineData(3, 3, 2, 0, false)] // Some nodes may not know spares.
-    public void NeedsAckQuorum_OfAnEvenSet_WhereTheTopicWantsMoreCopiesAndCanHaveThem(
-        int nodes, int factor, int replicas, int level, bool needs)
+    [InlineData(3, 3, 2, true)]
+    [InlineData(5, 5, 4, true)]
+    [InlineData(3, 2, 2, false)] // The topic wants no more.
+    [InlineData(2, 3, 2, false)] // There is no node for more.
+    [InlineData(5, 5, 3, false)] // Its seal quorum is an ack quorum.
+    public void NeedsAckQuorum_OfAnEvenSet_WhereTheTopicWantsMoreCopiesAndCanHaveThem(int nodes, int factor, int replicas, bool needs)
     {
-        Scene scene = Of(nodes, level);
+        Scene scene = Of(nodes);
         scene.Does(
             Create("logs", On([.. Enumerable.Range(1, replicas)])) with
             {
@@ -120,7 +118,7 @@ public sealed class SealOperationTests
     [Fact]
     public void NeedsAckQuorum_WhileTheThirdNodeIsStillJoining_AlreadySo()
     {
-        Scene scene = Of(2, level: 1);
+        Scene scene = Of(2);
         scene.Does(Create("logs", On(1, 2)));
         scene.Does(Register(3));
         new SealPlacement(new FakeCluster(scene).ViewOf(1), new ManualTime()).NeedsAckQuorum(Partition(1), Nodes(1, 2)).ShouldBeTrue();

@@ -13,7 +13,7 @@ public sealed class LevelTests
         scene.Does(new CreateSecret(Peers.ClusterSecret.Generate()));
         scene.Does(new ConfirmSecret(new NodeId(1)));
         RotateSecret rotate = new(1, Peers.ClusterSecret.Generate());
-        CommandLevels.Fit(rotate, FormatLevel.Two).ShouldBeNull();
+        scene.Refuses(rotate, MetadataError.UnknownCommand);
         scene.Does(new RaiseLevel(FormatLevel.Three, Seed));
 
         scene.Does(rotate);
@@ -27,7 +27,7 @@ public sealed class LevelTests
     [Fact]
     public void RaiseLevel_OfACluster_IsDoneOnceAndSurvivesASnapshot()
     {
-        Scene scene = Scene.Of(2);
+        Scene scene = Scene.Of(2, level: 0);
         scene.State.Level.ShouldBe(FormatLevel.First);
 
         scene.Does(new RaiseLevel(new FormatLevel(1), Seed)).ShouldBe([new LevelRaised(new FormatLevel(1))]);
@@ -50,12 +50,12 @@ public sealed class LevelTests
     [Fact]
     public void RaiseLevel_OfAClusterWithTopics_GivesThemIdsAndKeepsWhatTheyHave()
     {
-        Scene scene = Scene.Of(2);
+        Scene scene = Scene.Of(2, level: 0);
         scene.Does(Create("a", On(1, 2), On(2)));
         scene.Does(Create("b", On(1)));
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 300, On(2, 1)));
         scene.Do(new ReserveProducers(7));
-        Scene other = Scene.Of(2);
+        Scene other = Scene.Of(2, level: 0);
         other.Restore(scene.Index, scene.Snapshot());
 
         scene.Does(new RaiseLevel(new FormatLevel(1), Seed));
@@ -89,18 +89,18 @@ public sealed class LevelTests
     }
 
     [Fact]
-    public void CreateTopic_WithOneRetentionLimit_StoresWhichOneFromLevelTwo_AndBothBefore()
+    public void CreateTopic_WithOneRetentionLimit_StoresWhichOneFromLevelTwo()
     {
         TopicConfiguration forever =
             TopicConfiguration.Default.WithRetention(RetentionLimits.Age, RetentionBounds.Keep, RetentionBounds.Keep);
         RetentionBounds later = new(TimeSpan.FromHours(1), 5);
-        foreach ((int level, long? bytes) in new (int, long?)[] { (0, null), (1, null), (2, 5) })
-        {
-            Scene scene = Scene.Of(1, level: level);
-            scene.Does(CommandLevels.Fit(Create("a", On(1)) with { Configuration = forever }, scene.State.Level)!);
+        CreateTopic command = Create("a", On(1)) with { Configuration = forever };
+        Scene.Of(1, level: 1).Refuses(command, MetadataError.UnknownCommand);
+        Scene scene = Scene.Of(1, level: 2);
 
-            SnapshotCodec.Read(scene.Snapshot())!.Topics.Values.Single().Configuration.RetentionOver(later).ShouldBe(new(null, bytes));
-        }
+        scene.Does(command);
+
+        SnapshotCodec.Read(scene.Snapshot())!.Topics.Values.Single().Configuration.RetentionOver(later).ShouldBe(new(null, 5));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class LevelTests
     {
         CreateTopic command = Create(name, On(1));
         CommandLevels.LevelOf(command).ShouldBe(new FormatLevel(level));
-        (CommandLevels.Fit(command with { Uuid = TopicUuid.Of(Seed) }, FormatLevel.First) is null).ShouldBe(level > 0);
+        CommandLevels.LevelOf(command with { Uuid = TopicUuid.Of(Seed) }).ShouldBe(FormatLevel.One);
 
         Scene scene = Scene.Of(1, level: 1);
         scene.Does(command);
@@ -165,7 +165,7 @@ public sealed class LevelTests
     [Fact]
     public void Apply_ALevelThatTheBuildDoesNotKnow_StopsTheMachineWithWords()
     {
-        Scene scene = Scene.Of(1);
+        Scene scene = Scene.Of(1, level: 0);
         ClusterMetadata before = scene.State;
         Should.Throw<MetadataLevelException>(() => scene.Do(new RaiseLevel(Unknown, Seed))).Message
             .ShouldContain($"format level {Unknown}");
@@ -177,15 +177,15 @@ public sealed class LevelTests
     [Fact]
     public void Restore_ASnapshotOfANewerLevel_StopsTheMachineWithWords()
     {
-        Scene scene = Scene.Of(1);
+        Scene scene = Scene.Of(1, level: 0);
         byte[] newer = [.. "WMDS"u8, 3, (byte)Unknown.Value, 1, 2, 3];
         Should.Throw<MetadataLevelException>(() => scene.Restore(100, newer)).Message.ShouldContain($"format level {Unknown}");
     }
 
     [Fact]
-    public void Fit_ALevelThatTheBuildDoesNotKnow_IsNotProposed()
+    public void MayPropose_ALevelThatTheBuildDoesNotKnow_IsNotProposed()
     {
-        CommandLevels.Fit(new RaiseLevel(FormatLevel.Newest, Seed), FormatLevel.First).ShouldNotBeNull();
-        CommandLevels.Fit(new RaiseLevel(Unknown, Seed), FormatLevel.Newest).ShouldBeNull();
+        CommandLevels.MayPropose(new RaiseLevel(FormatLevel.Newest, Seed), FormatLevel.First).ShouldBeTrue();
+        CommandLevels.MayPropose(new RaiseLevel(Unknown, Seed), FormatLevel.Newest).ShouldBeFalse();
     }
 }

@@ -4,7 +4,7 @@ namespace Walrus.Cluster.Tests.Metadata;
 
 public sealed class ProducerCommandTests
 {
-    private readonly Scene _scene = Scene.Of(3);
+    private readonly Scene _scene = Scene.Of(3, level: 0); // Without a seed, IDs start at 1.
 
     [Fact]
     public void ReserveProducers_Repeated_NeverGivesAnIdTwice()

@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Tests.Metadata;
 public sealed class RackTests
 {
     [Fact]
-    public void SetRack_BelowLevelThree_CannotBeProposed() => CommandLevels.Fit(new SetRack(Life(1), "a"), FormatLevel.Two).ShouldBeNull();
+    public void SetRack_BelowLevelThree_IsRejected() => Of(1, level: 2).Refuses(new SetRack(Life(1), "a"), MetadataError.UnknownCommand);
 
     [Fact]
     public void SetRack_WithASpace_IsRejected() => InZones("a").Refuses(new SetRack(Life(1), "a b"), MetadataError.Malformed);

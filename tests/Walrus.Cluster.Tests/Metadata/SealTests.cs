@@ -30,7 +30,7 @@ public sealed class SealTests
         scene.Refuses(seal with { Spare = new NodeId(4) }, MetadataError.UnknownNode);
         scene.Does(seal with { Spare = new NodeId(3) });
         scene.Chain(1).First.Replicas.ShouldBe(Nodes(1, 2, 3));
-        CommandLevels.Fit(seal with { Spare = new NodeId(3) }, FormatLevel.First).ShouldBeNull("left out, the copy would be deleted");
+        CommandLevels.LevelOf(seal with { Spare = new NodeId(3) }).ShouldBe(FormatLevel.One);
     }
 
     /// <summary>Scenario 21: a rollover proposed twice rolls once.</summary>

@@ -100,11 +100,10 @@ public sealed class StartTests
     }
 
     [Fact]
-    public void AdvanceStarts_BelowLevel1_IsNotProposedAndNotTaken()
+    public void AdvanceStarts_BelowLevel1_IsRejected()
     {
-        Scene old = Scene.Of(1);
+        Scene old = Scene.Of(1, level: 0);
         old.Does(Create("logs", On(1)));
-        CommandLevels.Fit(To(1), old.State.Level).ShouldBeNull();
         old.Do(CommandCodec.Encode(To(1))).Rejection.ShouldBe(MetadataError.UnknownCommand, "as the nodes answer that know nothing newer");
     }
 

@@ -28,7 +28,6 @@ public sealed class TopicCommandTests
             Starts = [new Offset(300), Offset.Zero],
         };
         CommandLevels.LevelOf(restored).ShouldBe(new FormatLevel(1));
-        CommandLevels.Fit(restored, FormatLevel.First).ShouldBeNull();
         scene.Refuses(restored with { Starts = [new Offset(300)] }, MetadataError.Malformed);
         scene.Does(restored);
         const int id = 1 + 0x100;

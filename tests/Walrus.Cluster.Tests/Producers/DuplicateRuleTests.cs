@@ -119,7 +119,7 @@ public sealed class DuplicateRuleTests
     }
 
     private static ProducerTable Reload(ProducerTable table, FormatLevel level) =>
-        ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, level, default), default).ShouldNotBeNull();
+        ProducerTableCodec.Decode(TableWriter.Encode(table, level, default), default).ShouldNotBeNull();
 
     private static SequenceDecision DecideForKafka(ProducerTable table, int first, int count) =>
         table.Decide(Stamp(1, first), count, default, takesUnknown: true, DuplicateRule.RecentBatch);

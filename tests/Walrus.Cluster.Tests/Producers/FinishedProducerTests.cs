@@ -148,7 +148,7 @@ public sealed class FinishedProducerTests : IDisposable
         {
             ProducerTable part = new();
             Array.ForEach(some, id => part.Stored(ProducerBatch.Of(new TransactionMarker(new(id), default, 1, true)), new(id), default));
-            merged.Merge(ProducerTableCodec.Decode(ProducerTableCodec.Encode(part, FormatLevel.Three, default), default)!);
+            merged.Merge(ProducerTableCodec.Decode(TableWriter.Encode(part, FormatLevel.Three, default), default)!);
         }
 
         merged.FinishedCount.ShouldBe(500);

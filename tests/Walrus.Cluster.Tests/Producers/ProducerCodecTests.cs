@@ -17,7 +17,7 @@ public sealed class ProducerCodecTests
     public void Table_OfTwoProducers_IsTheDocumentedBytes()
     {
         ProducerTable table = TwoProducers();
-        Convert.ToHexString(ProducerTableCodec.Encode(table, FormatLevel.Three, Now)).ShouldBe(
+        Convert.ToHexString(TableWriter.Encode(table, FormatLevel.Three, Now)).ShouldBe(
             "02" + "02"
             + "01" + "00" + "AC02" + "06" + "01" + "04" + "02" + "14"
             + "01" + "01" + "3C" + "03" + "01" + "00" + "03" + "0A");
@@ -30,7 +30,7 @@ public sealed class ProducerCodecTests
         table.Stored(new(Stamp(1, 0), 3), new Offset(10), Now.Elapsed);
         table.Stored(new(Stamp(1, 3), 2), new Offset(13), Now.Elapsed);
         table.Stored(new(Stamp(1, 5), 1), new Offset(20), Now.Elapsed);
-        Convert.ToHexString(ProducerTableCodec.Encode(table, FormatLevel.Four, Now)).ShouldBe(
+        Convert.ToHexString(TableWriter.Encode(table, FormatLevel.Four, Now)).ShouldBe(
             "04" + "01" + "01" + "00" + "00" + "06" + "02" + "00050A" + "050105" + "000000" + "03" + "0003" + "0002" + "0501");
     }
 
@@ -38,7 +38,7 @@ public sealed class ProducerCodecTests
     [Fact]
     public void Table_OfLevel0_IsTheDocumentedBytesAndIsRead()
     {
-        byte[] bytes = ProducerTableCodec.Encode(TwoProducers(), FormatLevel.First, Now);
+        byte[] bytes = TableWriter.Encode(TwoProducers(), FormatLevel.First, Now);
         Convert.ToHexString(bytes).ShouldBe(
             "01" + "02000000"
             + "0100000000000000" + "0000" + "60AE0A0000000000" + "06000000" + "01" + "04000000" + "02000000" + "1400000000000000"
@@ -63,9 +63,9 @@ public sealed class ProducerCodecTests
             }
         }
 
-        byte[] bytes = ProducerTableCodec.Encode(table, FormatLevel.Newest, Now);
+        byte[] bytes = ProducerTableCodec.Encode(table, Now);
         bytes.Length.ShouldBeLessThan(ProducerTableCodec.StateBytesMax);
-        ProducerTableCodec.Encode(ProducerTableCodec.Decode(bytes, Now.Elapsed).ShouldNotBeNull(), FormatLevel.Newest, Now).ShouldBe(bytes);
+        ProducerTableCodec.Encode(ProducerTableCodec.Decode(bytes, Now.Elapsed).ShouldNotBeNull(), Now).ShouldBe(bytes);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ProducerCodecTests
         }
 
         ProducerTable read =
-            ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, FormatLevel.First, Now), Now.Elapsed).ShouldNotBeNull();
+            ProducerTableCodec.Decode(TableWriter.Encode(table, FormatLevel.First, Now), Now.Elapsed).ShouldNotBeNull();
         read.Count.ShouldBe(ProducerTable.ProducersKeptSilentMax);
         read.All.Min(pair => pair.Key.Value).ShouldBe(11);
     }
@@ -107,7 +107,7 @@ public sealed class ProducerCodecTests
     [Fact]
     public void Decode_OfAnyBytes_GivesATableOrNone()
     {
-        byte[] first = ProducerTableCodec.Encode(TwoProducers(), FormatLevel.First, Now);
+        byte[] first = TableWriter.Encode(TwoProducers(), FormatLevel.First, Now);
         Gen<byte[]> damaged = from sound in Gen.Elements(SoundTable(), first)
             from at in Gen.Choose(0, sound.Length - 1)
             from value in Gen.Choose(0, 255)
@@ -117,7 +117,7 @@ public sealed class ProducerCodecTests
         {
             if (ProducerTableCodec.Decode(bytes, Now.Elapsed) is { } table)
             {
-                _ = ProducerTableCodec.Encode(table, FormatLevel.Newest, Now); // Whatever was read can be written.
+                _ = ProducerTableCodec.Encode(table, Now); // Whatever was read can be written.
             }
 
             new ProducerSnapshotChunks().Add(bytes);
@@ -153,22 +153,19 @@ public sealed class ProducerCodecTests
     [Fact]
     public void Messages_WrittenAndRead_AreTheSame()
     {
-        foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.One, FormatLevel.Four })
-        {
-            FetchProducerStateRequest ask = new(Segment, new Offset(77)) { Level = level };
-            FetchProducerStateRequest.TryDecode(ask.Encode(), out FetchProducerStateRequest asked).ShouldBeTrue();
-            asked.ShouldBe(ask);
-        }
+        FetchProducerStateRequest ask = new(Segment, new Offset(77));
+        FetchProducerStateRequest.TryDecode(ask.Encode(), out FetchProducerStateRequest asked).ShouldBeTrue();
+        asked.ShouldBe(ask);
 
         StoreProducerStateRequest.TryDecode(
             [.. new StoreProducerStateRequest(Segment).Encode(), .. SoundTable()], out StoreProducerStateRequest keep).ShouldBeTrue();
         keep.Segment.ShouldBe(Segment);
         StoreProducerStateRequest.TryDecode(new StoreProducerStateRequest(Segment).Encode(), out _).ShouldBeFalse("there is no table");
         ProducerStateResponse answer = new(ProducerStateCoverage.Base, ProducerTableCodec.Decode(SoundTable(), Now.Elapsed)!);
-        ProducerStateResponse.TryDecode(answer.Encode(FormatLevel.Newest, Now), Now.Elapsed, out ProducerStateResponse answered)
+        ProducerStateResponse.TryDecode(answer.Encode(Now), Now.Elapsed, out ProducerStateResponse answered)
             .ShouldBeTrue();
         answered.Knowledge.ShouldBe(ProducerStateCoverage.Base);
-        ProducerTableCodec.Encode(answered.Table, FormatLevel.Newest, Now).ShouldBe(SoundTable());
+        ProducerTableCodec.Encode(answered.Table, Now).ShouldBe(SoundTable());
     }
 
     [Fact]
@@ -206,7 +203,7 @@ public sealed class ProducerCodecTests
         ProducerTable table = new();
         table.Stored(new(Stamp(1, 0), 3), new Offset(10), TimeSpan.Zero);
         table.Stored(new(Stamp(1, 3), 1), new Offset(30), TimeSpan.Zero);
-        return ProducerTableCodec.Encode(table, FormatLevel.Newest, Now);
+        return ProducerTableCodec.Encode(table, Now);
     }
 
     private static byte[] Damage(byte[] sound, int at, byte value, int cut)

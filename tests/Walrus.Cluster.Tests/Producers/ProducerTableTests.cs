@@ -255,7 +255,7 @@ public sealed class ProducerTableTests
     }
 
     private static byte[] Bytes(ProducerTable table) =>
-        ProducerTableCodec.Encode(table, FormatLevel.Newest, new ProducerClock(Now, default));
+        ProducerTableCodec.Encode(table, new ProducerClock(Now, default));
 
     private static void Store(ProducerTable table, ProducerStamp stamp, int count, long offset)
     {

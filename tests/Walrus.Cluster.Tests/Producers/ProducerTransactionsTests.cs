@@ -61,7 +61,7 @@ public sealed class ProducerTransactionsTests
     }
 
     private static ProducerTable Reloaded(ProducerTable table) =>
-        ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, FormatLevel.Newest, default), TimeSpan.Zero)!;
+        ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, default), TimeSpan.Zero)!;
 
     private static ProducerBatch Batch(ProducerStamp stamp) => new(stamp, 1) { IsTransactional = true };
 

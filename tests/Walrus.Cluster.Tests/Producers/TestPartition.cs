@@ -17,7 +17,7 @@ internal sealed class TestPartition
     public TestPartition(ManualTime time, ProducerMeter meter, ProducerBudget budget)
     {
         (_time, _meter, _budget, Index) = (time, meter, budget, new ReplicaProducers(time));
-        Snapshot = ProducerTableCodec.Encode(new ProducerTable(), FormatLevel.Newest, default);
+        Snapshot = ProducerTableCodec.Encode(new ProducerTable(), default);
         Leader = new LeaderSequences(new ProducerTable(), Index, meter, time) { Budget = budget };
     }
 
@@ -55,7 +55,7 @@ internal sealed class TestPartition
         ProducerTable table = ProducerTableCodec.Decode(Snapshot, SnapshotAt).ShouldNotBeNull();
         Index.AddTo(table, End);
         table.RemoveIdle(End, now.Elapsed, _budget.Retention);
-        (Snapshot, SnapshotAt, Index) = (ProducerTableCodec.Encode(table, FormatLevel.Newest, now), now.Elapsed, new(_time));
+        (Snapshot, SnapshotAt, Index) = (ProducerTableCodec.Encode(table, now), now.Elapsed, new(_time));
         Leader = new LeaderSequences(table, Index, _meter, _time) { Budget = _budget };
         _segment.Clear();
     }

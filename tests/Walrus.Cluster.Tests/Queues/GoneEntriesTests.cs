@@ -48,7 +48,7 @@ public sealed class GoneEntriesTests
     /// </summary>
     [Fact]
     public void ReceiveAsync_AfterATrimMovedTheGroupIntoANewerSegment_DoesNotHandOutAcknowledgedEntries() =>
-        FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
         {
             cluster.Put(Logs, 1, 2);
             (await Acknowledge(cluster[2], await Receive(cluster[2], 9))).Late.ShouldBeEmpty();

@@ -124,7 +124,7 @@ public sealed class OrderedQueueTests
         (await ReceiveAsync(cluster, wide.Id)).Select(static one => (one.Partition.Value, one.Offset.Value)).ShouldBe([(7, 0), (7, 2)]);
     });
 
-    private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 4), cluster =>
+    private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), cluster =>
     {
         cluster.Nodes.ToList().ForEach(static node => node.Reader.HasKeys = true);
         Configure(cluster, "key");

@@ -151,18 +151,16 @@ public sealed class RetryTests
         Enumerable.Range(0, End).Where(at => !First.IsGivenUp(new Offset(at))).ShouldBe([0, End - 1]);
     }
 
-    [Theory]
-    [InlineData(3, false)]
-    [InlineData(4, true)]
-    public void Delivery_FromLevelFour_KeepsItsTimestampType(int level, bool isKept)
+    [Fact]
+    public void Delivery_OfARemoteCoordinator_KeepsItsTimestampType()
     {
         Entry entry = new(default, default, default) { IsTombstone = true, IsLogAppendTime = true };
         QueueRpcResponse response = QueueRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 1, entry)] };
 
-        Entry decoded = QueueResponseCodec.Decode(QueueResponseCodec.Encode(response, true, new(level)).Span)!.Value
+        Entry decoded = QueueResponseCodec.Decode(QueueResponseCodec.Encode(response, true).Span)!.Value
             .Deliveries[0].Entry;
 
-        (decoded.IsTombstone, decoded.IsLogAppendTime).ShouldBe((true, isKept));
+        (decoded.IsTombstone, decoded.IsLogAppendTime).ShouldBe((true, true));
     }
 
     [Fact]

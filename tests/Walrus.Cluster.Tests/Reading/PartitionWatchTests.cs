@@ -12,14 +12,12 @@ public sealed class PartitionWatchTests
     private static readonly SegmentId BusySegment = new(Busy, Segment(1));
 
     [Theory]
-    [InlineData(1, 2)]
-    [InlineData(2, 2)]
-    [InlineData(3, 2)]
-    [InlineData(2, 1)]
-    [InlineData(3, 1)]
-    public async Task Watch_AfterACommitOnTheLeader_ReportsOnlyThatPartition(int node, int level)
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Watch_AfterACommitOnTheLeader_ReportsOnlyThatPartition(int node)
     {
-        await using TestNodes nodes = await StartAsync(level);
+        await using TestNodes nodes = await StartAsync();
         using PartitionWatch watch = WatchBoth(nodes[node]);
 
         nodes[1].Replicas.Commit(BusySegment, new Offset(3));
@@ -33,7 +31,7 @@ public sealed class PartitionWatchTests
     [Fact]
     public async Task Watch_OnAFollower_IsKnownToTheLeader()
     {
-        await using TestNodes nodes = await StartAsync(level: 2);
+        await using TestNodes nodes = await StartAsync();
         Func<NodeId, SegmentId, bool> isWatched = nodes[1].Replicas.IsWatched.ShouldNotBeNull();
         isWatched(Life(2).Node, BusySegment).ShouldBeFalse();
 
@@ -46,7 +44,7 @@ public sealed class PartitionWatchTests
     [Fact]
     public async Task Watch_AfterARollover_FollowsTheNewLeader()
     {
-        await using TestNodes nodes = await StartAsync(level: 2);
+        await using TestNodes nodes = await StartAsync();
         using PartitionWatch watch = WatchBoth(nodes[3]);
 
         nodes.Cluster.Do(Complete(Busy, 1, 1, Life(1), 5, On(2, 1)));
@@ -63,7 +61,7 @@ public sealed class PartitionWatchTests
     [Fact]
     public async Task Watch_WhoseLeaderIsUnreachable_ReportsAFailure()
     {
-        await using TestNodes nodes = await StartAsync(level: 2);
+        await using TestNodes nodes = await StartAsync();
         using PartitionWatch watch = WatchBoth(nodes[3]);
 
         _ = nodes[3].Network.RemovePeer(new NodeId(1));
@@ -75,7 +73,7 @@ public sealed class PartitionWatchTests
     [Fact]
     public async Task Wait_Cancelled_ReturnsWithoutAnException()
     {
-        await using TestNodes nodes = await StartAsync(level: 2);
+        await using TestNodes nodes = await StartAsync();
         using PartitionWatch watch = WatchBoth(nodes[1]);
         using CancellationTokenSource stop = new();
         ValueTask waiting = watch.WaitAsync(TimeSpan.FromHours(1), stop.Token);
@@ -89,7 +87,7 @@ public sealed class PartitionWatchTests
     [Fact]
     public async Task Poll_ForAListThatTheLeaderDoesNotHave_AsksForIt()
     {
-        await using TestNodes nodes = await StartAsync(level: 2);
+        await using TestNodes nodes = await StartAsync();
         ISegmentPeers peers = nodes[3].Peers;
 
         WatchResponse? response = await peers.WatchAsync(new NodeId(1), new(WatchPurpose.NoReplica, 4, []), CancellationToken.None).Soon();
@@ -98,7 +96,7 @@ public sealed class PartitionWatchTests
     }
 
     [Fact]
-    public async Task SingleSegmentPolls_BelowLevelTwo_AreBounded()
+    public async Task SingleSegmentPolls_BeyondAFullList_AreBounded()
     {
         await using FakeReplicas replicas = await FakeReplicas.OpenAsync();
         (int longPolls, int immediate) = (0, 0);
@@ -114,9 +112,9 @@ public sealed class PartitionWatchTests
         ManualTime time = new();
         RemoteWatermarks remote = new(peers, new HighWatermarks(new FakeCluster(Of(1)).ViewOf(1), peers, replicas, time), time);
 
-        for (int topic = 1; topic <= RemoteWatermarks.SegmentWaitsMax + 3; topic++)
+        for (int topic = 1; topic <= WatchRequest.SegmentsMax + RemoteWatermarks.SegmentWaitsMax + 3; topic++)
         {
-            remote.Watch(new NodeId(1), WatchPurpose.NoReplica, new(new SegmentId(Partition(topic), Segment(1)), default), FormatLevel.One);
+            remote.Watch(new NodeId(1), WatchPurpose.NoReplica, new(new SegmentId(Partition(topic), Segment(1)), default));
         }
 
         await Wait.UntilAsync(() => Volatile.Read(ref longPolls) + Volatile.Read(ref immediate) == RemoteWatermarks.SegmentWaitsMax + 3);
@@ -132,9 +130,9 @@ public sealed class PartitionWatchTests
         return watch;
     }
 
-    private static async Task<TestNodes> StartAsync(int level)
+    private static async Task<TestNodes> StartAsync()
     {
-        Scene scene = Of(3, level);
+        Scene scene = Of(3);
         scene.Does(Create("logs", On(1, 2), On(1, 2)));
         TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 3);
         foreach (int node in new[] { 1, 2 })

@@ -20,7 +20,7 @@ public sealed class OriginalAgesTests
     [InlineData("the only copy moves", new[] { 2 }, 65, -1, 65)]
     public async Task Fill_OfASealedSegment_NeverLetsOneClockCountTwice(string what, int[] replicas, int second, int third, int minutes)
     {
-        Scene scene = Of(3, level: 1);
+        Scene scene = Of(3);
         scene.Does(Create("logs", On(replicas)));
         scene.Does(Complete(First.Partition, 1, 1, Life(replicas[0]), 10, On(2)));
         FakeCluster cluster = new(scene);

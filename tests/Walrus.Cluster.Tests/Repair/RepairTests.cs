@@ -232,7 +232,7 @@ public sealed class RepairTests
     [InlineData(2)]
     public async Task Balancer_WhileTheLeaderOrTheTargetRepairs_WaitsBeforeItMovesTheOnlyReplica(int repairing)
     {
-        Scene scene = Of(2, level: 3);
+        Scene scene = Of(2);
         scene.Does(Create("logs", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 1 } });
         scene.Does(Complete(Logs, 1, 1, Life(1), 60, On(1)) with { Facts = new SealedSegmentStats(100, times: null) });
         FakeCluster cluster = new(scene);

@@ -25,7 +25,7 @@ public sealed class RetentionTests
     [Fact]
     public async Task Run_TopicWithABytesBound_TrimsByWhatReplicasSay()
     {
-        Scene scene = Of(2, level: 1);
+        Scene scene = Of(2);
         scene.Does(Create("logs", On(2)) with { Configuration = new TopicConfiguration { Retention = new RetentionBounds(null, 15_000) } });
         scene.Does(Complete(Logs, 1, 1, Life(2), 10, On(2)));
         scene.Does(Complete(Logs, 2, 2, Life(2), 20, On(2)));
@@ -51,7 +51,7 @@ public sealed class RetentionTests
     [InlineData(1)]
     public async Task Run_LeaderHasNotAppliedALargerRetention_KeepsThatTopicsRecords(int failedCatchUps)
     {
-        Scene scene = Of(2, level: 1);
+        Scene scene = Of(2);
         TopicConfiguration small = new() { Retention = new RetentionBounds(null, 5_000) };
         scene.Does(Create("logs", On(2)) with { Configuration = small });
         scene.Does(Create("unchanged", On(2)) with { Configuration = small });

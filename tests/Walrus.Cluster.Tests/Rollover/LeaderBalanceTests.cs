@@ -10,7 +10,7 @@ public sealed class LeaderBalanceTests
     [Fact]
     public void Balancing_WhenTwoNodesReturn_GivesEachItsShareOfEveryTopic()
     {
-        Scene scene = Cluster(level: 4, [12, 0, 0], [12, 0, 0]);
+        Scene scene = Cluster([12, 0, 0], [12, 0, 0]);
 
         Settle(scene, static (_, _) => false).ShouldBeLessThanOrEqualTo(16);
 
@@ -20,23 +20,21 @@ public sealed class LeaderBalanceTests
     [Fact]
     public void Balancing_WithEvenTotals_SpreadsTopicsThatKafkaClientsUse()
     {
-        Scene scene = Cluster(level: 4, [0, 7, 5], [8, 1, 3]);
+        Scene scene = Cluster([0, 7, 5], [8, 1, 3]);
 
         Settle(scene, static (_, _) => true).ShouldBeLessThanOrEqualTo(8);
 
         Leaderships(scene).ShouldAllBe(topic => topic.Max() - topic.Min() <= Tolerated);
     }
 
-    [Theory]
-    [InlineData(4, false)]
-    [InlineData(3, true)]
-    public void Balancing_WithoutKafkaClientsOrBelowLevelFour_LeavesEvenTotals(int level, bool hasKafkaClients) =>
-        Settle(Cluster(level, [0, 7, 5], [8, 1, 3]), (_, _) => hasKafkaClients).ShouldBe(0);
+    [Fact]
+    public void Balancing_WithoutKafkaClients_LeavesEvenTotals() =>
+        Settle(Cluster([0, 7, 5], [8, 1, 3]), static (_, _) => false).ShouldBe(0);
 
     [Fact]
     public void Balancing_AfterANativePartitionRotatedHere_LeavesTheKafkaPartitions()
     {
-        Scene scene = Cluster(level: 4, [3, 2, 1], [1, 0, 0]);
+        Scene scene = Cluster([3, 2, 1], [1, 0, 0]);
 
         Settle(scene, static (partition, _) => partition.Topic == new TopicId(1)).ShouldBe(1);
 
@@ -49,7 +47,7 @@ public sealed class LeaderBalanceTests
     [InlineData(12)]
     public void NewTopic_OnToleratedTotals_NeedsNoLeaderChange(int partitions)
     {
-        Scene scene = Cluster(level: 4, [2, 4, 4]);
+        Scene scene = Cluster([2, 4, 4]);
         PlacementFacts placement = PlacementFacts.From(scene.State, static _ => true);
         scene.Does(Create("new", [.. SegmentPlacement.ForTopic(placement, partitions, 3)!.Value]));
 
@@ -57,18 +55,16 @@ public sealed class LeaderBalanceTests
     }
 
     [Theory]
-    [InlineData(4, false, 2 * Tolerated)] // Only level 5 tells a node which partitions rotate elsewhere.
-    [InlineData(4, true, Tolerated)]
-    [InlineData(5, false, Tolerated)]
-    [InlineData(5, true, Tolerated)]
-    public void Balancing_FromRandomLeadersOnAllNodesAtOnce_Settles(int level, bool areAllUsed, int tolerated)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Balancing_FromRandomLeadersOnAllNodesAtOnce_Settles(bool areAllUsed)
     {
         for (int seed = 0; seed < 100; seed++)
         {
             System.Random random = new(seed);
             int nodes = random.Next(2, 7);
             int[][] topics = [.. Enumerable.Range(0, random.Next(1, 6)).Select(_ => RandomTopic(random, nodes))];
-            Scene scene = Cluster(level, topics);
+            Scene scene = Cluster(topics);
 
             // Each node knows only of its own Kafka clients.
             ConcurrentDictionary<(PartitionId, int), bool> used = [];
@@ -76,7 +72,7 @@ public sealed class LeaderBalanceTests
 
             int[][] after = Leaderships(scene);
             int[] totals = [.. Enumerable.Range(0, nodes).Select(node => after.Sum(topic => topic[node]))];
-            (totals.Max() - totals.Min()).ShouldBeLessThanOrEqualTo(tolerated, $"seed {seed}");
+            (totals.Max() - totals.Min()).ShouldBeLessThanOrEqualTo(Tolerated, $"seed {seed}");
             after.ShouldAllBe(topic => !areAllUsed || topic.Max() - topic.Min() <= Tolerated, $"seed {seed}");
         }
     }
@@ -88,7 +84,7 @@ public sealed class LeaderBalanceTests
         {
             System.Random random = new(seed);
             int nodes = random.Next(2, 7);
-            Scene scene = Cluster(level: 5, RandomTopic(random, nodes), RandomTopic(random, nodes));
+            Scene scene = Cluster(RandomTopic(random, nodes), RandomTopic(random, nodes));
             int[] all = [.. Enumerable.Range(0, scene.State.Topics[new TopicId(2)].Partitions.Length)];
             _ = Check(scene, IsStable, partition => !IsStable(partition, 0));
             _ = Settle(scene, IsStable);
@@ -113,7 +109,7 @@ public sealed class LeaderBalanceTests
     [Fact]
     public void Balancing_OfATopicWithAShareGroup_SpreadsItWithoutKafkaClients()
     {
-        Scene scene = Cluster(level: 5, [12, 0, 0], [0, 12, 12]);
+        Scene scene = Cluster([12, 0, 0], [0, 12, 12]);
         scene.Does(new ConfigureQueue(0, "workers", QueueSettings.None with { ShareTopics = [new TopicId(1)] }));
 
         _ = Settle(scene, static (_, _) => false);
@@ -124,7 +120,7 @@ public sealed class LeaderBalanceTests
     [Fact]
     public void Balancing_OfReassignedPartitions_WaitsForAFailover()
     {
-        Scene scene = Cluster(level: 5, [6, 0, 0]);
+        Scene scene = Cluster([6, 0, 0]);
         PartitionId[] all = [.. Enumerable.Range(0, 6).Select(static number => Partition(1, number))];
         scene.Does(new ReassignPartitions(
             new TopicId(1), [.. all.Select(static one => new PartitionReassignment(one.Number, [new(1), new(2), new(3)]))], false));
@@ -146,7 +142,7 @@ public sealed class LeaderBalanceTests
     [InlineData(true)]
     public void Balancing_OfReassignedPartitionsWithAFailedFollower_KeepsTheirLeader(bool isDown)
     {
-        Scene scene = Cluster(level: 5, [6, 0, 0]);
+        Scene scene = Cluster([6, 0, 0]);
         PartitionId[] all = [.. Enumerable.Range(0, 6).Select(static number => Partition(1, number))];
         scene.Does(new ReassignPartitions(
             new TopicId(1), [.. all.Select(static one => new PartitionReassignment(one.Number, [new(1), new(2), new(3)]))], false));
@@ -167,10 +163,10 @@ public sealed class LeaderBalanceTests
     }
 
     /// <summary>Creates topics from the number of partitions that each node leads.</summary>
-    private static Scene Cluster(int level, params int[][] topics)
+    private static Scene Cluster(params int[][] topics)
     {
         int nodes = topics[0].Length;
-        Scene scene = Of(nodes, level);
+        Scene scene = Of(nodes);
         foreach ((int number, int[] topic) in topics.Index())
         {
             scene.Does(Create($"t{number}", [.. topic.SelectMany((count, index) => Enumerable.Repeat(LedBy(index), count))]));

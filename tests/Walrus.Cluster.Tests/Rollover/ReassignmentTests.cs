@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Tests.Rollover;
 
 public sealed class ReassignmentTests
 {
-    private readonly Scene _scene = Of(4, level: 4);
+    private readonly Scene _scene = Of(4);
 
     public ReassignmentTests() => _scene.Does(Create("logs", On(1, 2, 3)));
 

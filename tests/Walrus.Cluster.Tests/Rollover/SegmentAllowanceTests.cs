@@ -6,7 +6,7 @@ public sealed class SegmentAllowanceTests
 {
     private const int Allowance = 2_000;
 
-    private readonly Scene _scene = Of(1, level: 2);
+    private readonly Scene _scene = Of(1);
 
     public SegmentAllowanceTests()
     {

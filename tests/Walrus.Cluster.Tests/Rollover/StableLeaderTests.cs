@@ -12,7 +12,7 @@ public sealed class StableLeaderTests
     public void Decide_ForAPartitionWithKafkaClients_KeepsAHealthyLeader(
         long records, bool hasLostReplica, RolloverReason reason, int native)
     {
-        Scene scene = Of(3, level: 4);
+        Scene scene = Of(3);
         scene.Does(Create("logs", On(1, 2, 3)) with { Configuration = new TopicConfiguration { SegmentEntriesMax = 10 } });
         OpenSegmentFacts open = Used with { Entries = records, HasReplicaLostItsStore = hasLostReplica };
 
@@ -23,7 +23,7 @@ public sealed class StableLeaderTests
     [Fact]
     public void Decide_ForAPartitionWithKafkaClients_StillBalancesAndDrains()
     {
-        Scene scene = Of(3, level: 4);
+        Scene scene = Of(3);
         scene.Does(Create("logs", [.. Enumerable.Repeat(On(1, 2, 3), 6)]));
         Decide(scene, Used).ShouldBe((RolloverReason.Balance, Life(2)));
 
@@ -34,7 +34,7 @@ public sealed class StableLeaderTests
     [Fact]
     public void Decide_WhenANodeReturns_LeavesItsShareOfLeadershipsToBalancing()
     {
-        Scene scene = Of(3, level: 4);
+        Scene scene = Of(3);
         scene.Does(Create("kafka", On(2, 1)));
         scene.Does(Create("idle", On(2, 1)));
         OpenSegmentFacts idle = new(Partition(2), Segment(1), Epoch(1), 0, 0);
@@ -66,7 +66,7 @@ public sealed class StableLeaderTests
     [Fact]
     public void KafkaPartitions_OfADeletedTopic_AreRemoved()
     {
-        Scene scene = Of(1, level: 4);
+        Scene scene = Of(1);
         scene.Does(Create("deleted", On(1)));
         scene.Does(Create("kept", On(1)));
         scene.Does(new DeleteTopic(new TopicId(1)));

@@ -16,7 +16,7 @@ public sealed class OvertakingBatchesTests
 
     public OvertakingBatchesTests()
     {
-        _view.Learn(Of(3, level: 4).State);
+        _view.Learn(Of(3).State);
         _batches = new OvertakingBatches(_leader, _view, _time);
     }
 
@@ -74,7 +74,7 @@ public sealed class OvertakingBatchesTests
     [Fact]
     public async Task Batch_OnASingleNode_DoesNotWait()
     {
-        _view.Learn(Of(1, level: 4).State);
+        _view.Learn(Of(1).State);
 
         (await AppendAsync(5).Soon()).Status.ShouldBe(AppendStatus.Acknowledged);
     }

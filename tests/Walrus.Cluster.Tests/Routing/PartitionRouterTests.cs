@@ -275,7 +275,7 @@ public sealed class PartitionRouterTests
         ends.ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         ends.Select(end => end.Offset.Value).ShouldBe([0, 1, 2, 3]);
         cluster.All(Logs).Select(value => value[^1]).ShouldBe([0, 1, 2, 3]);
-    }, level: 1);
+    });
 
     [Fact]
     public void AppendAsync_OfABatchBehindOneThatWasLost_IsRefused() => Run(async cluster =>
@@ -427,7 +427,7 @@ public sealed class PartitionRouterTests
         return node.Router.AppendAsync(Logs, append).AsTask();
     }
 
-    private static void Run(Func<FakeCluster, Task> test, int level = 0) => FakeCluster.Run(
+    private static void Run(Func<FakeCluster, Task> test, int level = 5) => FakeCluster.Run(
         () =>
         {
             FakeCluster cluster = new(3, level);

@@ -49,7 +49,7 @@ public sealed class SegmentContentsTests
     [InlineData(1, null)]
     public async Task MeasureAsync_OpenSegmentWithoutAReplica_HasASizeOnlyIfItIsEmpty(long highWatermark, long? bytes)
     {
-        Scene scene = Of(1, level: 2);
+        Scene scene = Of(1);
         scene.Does(Create("logs", On(1)));
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 1);
         SegmentContents contents = new(nodes[1].View, nodes[1].Peers, TimeProvider.System);

@@ -8,8 +8,8 @@ namespace Walrus.Cluster.Tests.Sealing;
 /// <summary>Bytes of the requests about copies of segments: documented, and refused when they are anything else.</summary>
 public sealed class SegmentRequestTests
 {
-    private const int CompleteExample = 7;
-    private const int AgesExample = 16;
+    private const int CompleteExample = 5;
+    private const int AgesExample = 13;
 
     private static readonly SegmentId Id = new(Partition(7, 1), Segment(3));
 
@@ -24,9 +24,6 @@ public sealed class SegmentRequestTests
         (new ReplicaReadHeader(ReplicaReadStatus.AtEnd, new Offset(200), new Offset(300)).Encode(),
             static bytes => ReplicaReadHeader.TryDecode(bytes)?.Encode()),
         (new WaitRequest(Id, new Offset(200), TimeSpan.FromSeconds(5)).Encode(), static bytes => WaitRequest.TryDecode(bytes)?.Encode()),
-        (new SizeRequest(Id, new Offset(300)).Encode(), static bytes => SizeRequest.TryDecode(bytes)?.Encode()),
-        (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))),
-            static bytes => ReadSize(bytes) is { } it ? SegmentSize.Encode(it) : null),
         (new SealRequest(Id, Epoch(4)).Encode(), static bytes => SealRequest.TryDecode(bytes)?.Encode()),
         (new CompleteHeader(Id, Epoch(4), new Offset(100)).Encode(), static bytes => CompleteHeader.TryDecode([.. bytes, 1])?.Encode()),
         (SealResponseCodec.Encode(new SealResponse(SealStatus.Fenced, Offset.Zero, Epoch(5))),
@@ -37,8 +34,6 @@ public sealed class SegmentRequestTests
         (new ContentRequest(Id).Encode(), static bytes => ContentRequest.TryDecode(bytes)?.Encode()),
         (ContentRequest.EncodeAnswer(Content),
             static bytes => ContentRequest.TryDecodeAnswer(bytes) is { } it ? ContentRequest.EncodeAnswer(it) : null),
-        (ConfirmLeaderRequest.EncodeAnswer(true),
-            static bytes => ConfirmLeaderRequest.TryDecodeAnswer(bytes) is { } it ? ConfirmLeaderRequest.EncodeAnswer(it) : null),
         (new AgesRequest(Id, 1 << 20).Encode(), static bytes => AgesRequest.TryDecode(bytes)?.Encode()),
         (ReplicaAges.Encode(new ReplicaAges(
             new Offset(300),
@@ -122,13 +117,5 @@ public sealed class SegmentRequestTests
         byte[] bytes = [.. Kinds[0].Bytes];
         bytes[at] = value;
         ReadRequest.TryDecode(bytes).ShouldBeNull();
-    }
-
-    /// <summary>As older builds do, which alone ask for it.</summary>
-    private static SegmentSize? ReadSize(byte[] bytes)
-    {
-        SpanReader reader = SegmentWire.Open(bytes, 1, out byte isWhole);
-        SegmentSize size = new(reader.Number(), new EntryTimestamp(reader.Int64()));
-        return reader.IsComplete && isWhole == 1 ? size : null;
     }
 }

@@ -34,8 +34,8 @@ public sealed class TierRuleTests
 
         scene.Refuses(Store(1), MetadataError.UnknownCommand);
         scene.Refuses(new BindTier(Seed), MetadataError.UnknownCommand);
-        CommandLevels.Fit(Create("a", On(1)) with { Uuid = TopicUuid.Of(Seed), Starts = [default], FirstSegments = [Segment(2)] }, new(1))
-            .ShouldBeNull();
+        CommandLevels.LevelOf(Create("a", On(1)) with { Uuid = TopicUuid.Of(Seed), Starts = [default], FirstSegments = [Segment(2)] })
+            .ShouldBe(FormatLevel.Two);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ClusterViewTests
 
         feed.Restored(setting switch
         {
-            "level" => seen with { Level = FormatLevel.Two },
+            "level" => seen with { Level = new FormatLevel(seen.Level.Value + 1) },
             "nodes" => seen with { Nodes = seen.Nodes.Remove(new NodeId(3)) },
             "access" => seen with { Access = seen.Access with { Mode = AccessMode.Required } },
             _ => seen with { Secret = ClusterSecret.Generate() },

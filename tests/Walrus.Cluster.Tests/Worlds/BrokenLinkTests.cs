@@ -6,7 +6,7 @@ public sealed class BrokenLinkTests
     [Fact]
     public async Task Segment_WhoseTwoReplicasLoseTheirLink_FailsOverAndKeepsItsRecords()
     {
-        await using World world = await World.StartAsync(106, topics: 1, level: 1);
+        await using World world = await World.StartAsync(106, topics: 1);
         PartitionId partition = world.Partitions[0];
         await world.CrashAsync(null, isProcessOnly: false, 1);
         await world.TakenFromAsync(1, partition);

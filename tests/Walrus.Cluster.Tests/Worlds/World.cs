@@ -48,9 +48,9 @@ internal sealed class World : IAsyncDisposable
     /// Starts nodes 1 to <paramref name="nodes"/> and topics of one partition, each on <paramref name="copies"/> of them.
     /// </summary>
     public static async Task<World> StartAsync(
-        int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3, int level = 0)
+        int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3)
     {
-        Scene scene = Scene.Of(nodes, level);
+        Scene scene = Scene.Of(nodes);
         List<PartitionId> partitions = [];
         for (int topic = 0; topic < topics; topic++)
         {

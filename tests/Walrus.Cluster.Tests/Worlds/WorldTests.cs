@@ -60,7 +60,7 @@ public sealed class WorldTests
     [Fact]
     public async Task Segment_OpenedOnTwoOfThreeNodesOfWhichOneIsLeft_IsOnTwoDisksWhenItIsSealed()
     {
-        await using World world = await World.StartAsync(105, topics: 1, level: 1);
+        await using World world = await World.StartAsync(105, topics: 1);
         PartitionId partition = world.Partitions[0];
         await world.CrashAsync(null, isProcessOnly: false, 1);
         await world.TakenFromAsync(1, partition);
@@ -128,7 +128,7 @@ public sealed class WorldTests
     private static async Task RunAsync(int seed)
     {
         System.Random random = new(seed);
-        await using World world = await World.StartAsync(seed, nodes: seed % 3 == 0 ? 5 : 3, level: seed % 2);
+        await using World world = await World.StartAsync(seed, nodes: seed % 3 == 0 ? 5 : 3);
         StartClients(world);
         await world.SomeMoreAsync(20);
         for (int step = 0; step < Steps; step++)

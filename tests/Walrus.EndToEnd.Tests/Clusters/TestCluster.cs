@@ -96,17 +96,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// </summary>
     public static async Task<TestCluster> OpenAsync(int count, Action<string> bring, Func<NodeSettings, NodeSettings>? configure = null)
     {
-        TestCluster cluster = new(configure ?? (settings => settings));
+        TestCluster cluster = Prepare(count, bring, configure);
         try
         {
-            bring(cluster._directory.Path);
-            cluster._settings[1] = cluster.NewSettings(1, null);
-            for (int node = 2; node <= count; node++)
-            {
-                cluster._settings[node] =
-                    cluster.NewSettings(node, string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{cluster._settings[1].RaftPort}"));
-            }
-
             await cluster.RestartAsync([.. Enumerable.Range(1, count)]);
             return cluster;
         }
@@ -115,6 +107,21 @@ internal sealed class TestCluster : IAsyncDisposable
             await cluster.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Like <see cref="OpenAsync"/>, but starts no node.</summary>
+    public static TestCluster Prepare(int count, Action<string> bring, Func<NodeSettings, NodeSettings>? configure = null)
+    {
+        TestCluster cluster = new(configure ?? (settings => settings));
+        bring(cluster._directory.Path);
+        cluster._settings[1] = cluster.NewSettings(1, null);
+        for (int node = 2; node <= count; node++)
+        {
+            cluster._settings[node] =
+                cluster.NewSettings(node, string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{cluster._settings[1].RaftPort}"));
+        }
+
+        return cluster;
     }
 
     /// <summary>Starts a node that was not there before; it joins whoever runs.</summary>

@@ -114,7 +114,7 @@ internal static class LevelFourData
 
         await using WalrusClient client = cluster[1].Connect();
         await Wait.UntilAsync(
-            async () => await client.PutAsync(Sequenced, new EntryData("other")) is not null,
+            async () => (await client.PutAsync(Sequenced, new EntryData("other"))).Offset > 0,
             "the partition has a leader",
             () => cluster.Logs);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
@@ -159,9 +159,8 @@ internal static class LevelFourData
         letter.Value.ShouldBe("b2");
         letter.Headers["__dlq.errors.message"].ShouldBe("out of stock");
 
-        // Below level 5, a restart ends the backoff of a1. Its delivery count stays.
-        if ((await client.ClusterAsync()).Level >= FormatLevel.Five.Value
-            && (await client.DescribeQueueAsync(Orders, Billing)).Retries is [{ NextAttemptTime: not null } waiting])
+        // Level 4 did not store the backoff of a1. Its delivery count stays.
+        if ((await client.DescribeQueueAsync(Orders, Billing)).Retries is [{ NextAttemptTime: not null } waiting])
         {
             await client.UnblockRecordAsync(new UnblockRecordRequest(Orders, Billing, waiting.Partition, waiting.Offset));
         }

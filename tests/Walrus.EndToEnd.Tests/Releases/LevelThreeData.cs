@@ -112,7 +112,7 @@ internal static class LevelThreeData
         await using WalrusClient client = cluster[1].Connect();
         (await Should.ThrowAsync<WalrusException>(() => client.PutAsync(Mirrored, new EntryData("new")))).Message.ShouldMention("mirror");
         await Wait.UntilAsync(
-            async () => await client.PutAsync(Sequenced, new EntryData("other")) is not null,
+            async () => (await client.PutAsync(Sequenced, new EntryData("other"))).Offset > 0,
             "the partition has a leader",
             () => cluster.Logs);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);

@@ -117,14 +117,4 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
     }
 }
 
-public sealed class LevelZeroBuild() : OlderBuild("0.1.0", FormatLevel.First);
-
-public sealed class LevelOneBuild() : OlderBuild("0.1.1267", FormatLevel.One);
-
-public sealed class LevelTwoBuild() : OlderBuild("0.1.1536", FormatLevel.Two);
-
-public sealed class LevelThreeBuild() : OlderBuild("0.1.1873", FormatLevel.Three);
-
-public sealed class LevelFourBuild() : OlderBuild("0.2.2070", FormatLevel.Four);
-
 public sealed class LevelFiveBuild() : OlderBuild("0.3.2219", FormatLevel.Five);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Walrus.Broker.Tests;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
@@ -8,6 +9,12 @@ using Walrus.Testing.Processes;
 if (args is [ShopWorker.Command, var servers, var order])
 {
     await ShopWorker.RunAsync(servers, ordersByKey: order != ShopWorker.Unordered);
+    return 0;
+}
+
+if (args is [RaftSnapshots.Command, var release, var frozen, var withSnapshot, var commands])
+{
+    await RaftSnapshots.AddAsync(release, frozen, withSnapshot, int.Parse(commands, CultureInfo.InvariantCulture));
     return 0;
 }
 

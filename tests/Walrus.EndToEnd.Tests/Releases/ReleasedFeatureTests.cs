@@ -7,7 +7,9 @@ namespace Walrus.EndToEnd.Tests.Releases;
 /// <summary>Opens the store, the backup and the bucket in which a release has stored <see cref="FeatureData"/>.</summary>
 public sealed class ReleasedFeatureTests
 {
-    public static TheoryData<string> Builds => [.. StoreArchive.Builds.Where(static build => File.Exists(ArchiveOf(build)))];
+    public static TheoryData<string> Builds => StoreArchive.BuildsWith(FeatureData.Archive);
+
+    public static TheoryData<string> Authors => StoreArchive.AuthorsOf(FeatureData.Archive);
 
     [Theory]
     [MemberData(nameof(Builds))]
@@ -15,12 +17,14 @@ public sealed class ReleasedFeatureTests
     {
         await using TestCluster cluster =
             await TestCluster.OpenAsync(1, folder => StoreArchive.Unpack(ArchiveOf(build), folder), FeatureData.Settings);
+        await cluster.KillAsync(1);
+        await cluster.RestartAsync(1);
 
         await FeatureData.CheckAsync(cluster);
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Backup_OfARelease_RestoresAllCommittedData(string build)
     {
         using TempDirectory folder = new();
@@ -34,7 +38,7 @@ public sealed class ReleasedFeatureTests
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Bucket_OfARelease_RebuildsAllCommittedData(string build)
     {
         using TempDirectory folder = new();

@@ -7,7 +7,9 @@ namespace Walrus.EndToEnd.Tests.Releases;
 /// <summary>Opens the <see cref="LevelFiveData"/> that a release has stored.</summary>
 public sealed class ReleasedLevelFiveTests
 {
-    public static TheoryData<string> Builds => [.. StoreArchive.Builds.Where(static build => File.Exists(ArchiveOf(build)))];
+    public static TheoryData<string> Builds => StoreArchive.BuildsWith(LevelFiveData.Archive);
+
+    public static TheoryData<string> Authors => StoreArchive.AuthorsOf(LevelFiveData.Archive);
 
     [Theory]
     [MemberData(nameof(Builds))]
@@ -15,12 +17,14 @@ public sealed class ReleasedLevelFiveTests
     {
         await using TestCluster cluster =
             await TestCluster.OpenAsync(1, folder => StoreArchive.Unpack(ArchiveOf(build), folder), LevelFiveData.Settings);
+        await cluster.KillAsync(1);
+        await cluster.RestartAsync(1);
 
         await LevelFiveData.CheckStoreAsync(cluster);
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Backup_OfARelease_RestoresItsLettersAndUsers(string build)
     {
         using TempDirectory folder = new();

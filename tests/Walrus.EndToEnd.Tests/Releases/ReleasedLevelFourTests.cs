@@ -7,7 +7,11 @@ namespace Walrus.EndToEnd.Tests.Releases;
 /// <summary>Opens the <see cref="LevelFourData"/> and the <see cref="ReassignmentData"/> that a release has stored.</summary>
 public sealed class ReleasedLevelFourTests
 {
-    public static TheoryData<string> Builds => [.. StoreArchive.Builds.Where(static build => File.Exists(ArchiveOf(build)))];
+    public static TheoryData<string> Builds => StoreArchive.BuildsWith(LevelFourData.Archive);
+
+    public static TheoryData<string> Reassignments => StoreArchive.BuildsWith(ReassignmentData.Archive);
+
+    public static TheoryData<string> Authors => StoreArchive.AuthorsOf(LevelFourData.Archive);
 
     [Theory]
     [MemberData(nameof(Builds))]
@@ -15,12 +19,14 @@ public sealed class ReleasedLevelFourTests
     {
         await using TestCluster cluster =
             await TestCluster.OpenAsync(1, folder => StoreArchive.Unpack(ArchiveOf(build), folder), FeatureData.Settings);
+        await cluster.KillAsync(1);
+        await cluster.RestartAsync(1);
 
         await LevelFourData.CheckStoreAsync(cluster);
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Backup_OfARelease_RestoresItsQueuesAndSchedules(string build)
     {
         using TempDirectory folder = new();
@@ -34,7 +40,7 @@ public sealed class ReleasedLevelFourTests
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Bucket_OfARelease_RebuildsItsQueuesAndSchedules(string build)
     {
         using TempDirectory folder = new();
@@ -48,7 +54,7 @@ public sealed class ReleasedLevelFourTests
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Reassignments))]
     [Trait("Run", "long")]
     public async Task Reassignment_PendingInARelease_CompletesWhenItsNodeReturns(string build)
     {

@@ -7,7 +7,9 @@ namespace Walrus.EndToEnd.Tests.Releases;
 /// <summary>Opens the store and the backup in which a release has stored <see cref="LevelThreeData"/>.</summary>
 public sealed class ReleasedLevelThreeTests
 {
-    public static TheoryData<string> Builds => [.. StoreArchive.Builds.Where(static build => File.Exists(ArchiveOf(build)))];
+    public static TheoryData<string> Builds => StoreArchive.BuildsWith(LevelThreeData.Archive);
+
+    public static TheoryData<string> Authors => StoreArchive.AuthorsOf(LevelThreeData.Archive);
 
     [Theory]
     [MemberData(nameof(Builds))]
@@ -34,7 +36,7 @@ public sealed class ReleasedLevelThreeTests
     }
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Authors))]
     public async Task Backup_OfARelease_RestoresItsQueuesAndGaps(string build)
     {
         using TempDirectory folder = new();

@@ -1,3 +1,4 @@
+using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.Testing.Transcripts;
 
@@ -13,10 +14,12 @@ public sealed class ReleasedStoreTests
     public static IReadOnlyDictionary<string, int> Clusters { get; } =
         new Dictionary<string, int>(StringComparer.Ordinal) { ["one"] = 1, ["three"] = 3 };
 
-    public static TheoryData<string> Builds => [.. StoreArchive.Builds];
+    public static TheoryData<string> Nodes => StoreArchive.BuildsWith("one.tar.gz");
+
+    public static TheoryData<string> Builds => StoreArchive.BuildsWith("three.tar.gz");
 
     [Theory]
-    [MemberData(nameof(Builds))]
+    [MemberData(nameof(Nodes))]
     public Task Store_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build) => CheckAsync(build, "one");
 
     [Theory]
@@ -26,11 +29,10 @@ public sealed class ReleasedStoreTests
 
     private static async Task CheckAsync(string build, string name)
     {
-        string path = Path.Combine(StoreArchive.Folder, build, name);
-        await using TestCluster cluster = await OpenAsync($"{path}.tar.gz", Clusters[name], null);
+        await using TestCluster cluster = await OpenAsync(Path.Combine(StoreArchive.Folder, build, $"{name}.tar.gz"), Clusters[name], null);
+        await CheckContentAsync(cluster, build, name);
         using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
         {
-            await Transcript.CheckAsync($"{path}.txt", text => PlayAsync(talk, text));
             await talk.DoAsync("PUT storm after");
             await talk.DoAsync($"LEVEL {FormatLevel.Newest.Value}");
         }
@@ -41,6 +43,16 @@ public sealed class ReleasedStoreTests
         using StoreTalk again = await StoreTalk.ConnectAsync(cluster);
         (await again.AskAsync("FETCH* storm 0"))!.ShouldEndWith(": after");
         (await again.AskAsync("GET* events"))!.ShouldEndWith("OK new");
+    }
+
+    /// <summary>Checks that the cluster is at the baseline level, and responds as the release that has written it.</summary>
+    internal static async Task CheckContentAsync(TestCluster cluster, string build, string name)
+    {
+        await using WalrusClient client = cluster[cluster.Running[0]].Connect();
+        (await client.ClusterAsync()).Level.ShouldBe(FormatLevel.Baseline.Value);
+        using StoreTalk talk = await StoreTalk.ConnectAsync(cluster);
+        string transcript = Path.Combine(StoreArchive.Folder, StoreArchive.AuthorOf(build), $"{name}.txt");
+        await Transcript.CheckAsync(transcript, text => PlayAsync(talk, text));
     }
 
     /// <summary>Opens a copy of a store with the <c>walrus</c> at a path, or with that of this build.</summary>

@@ -9,9 +9,22 @@ internal static class StoreArchive
 {
     public static string Folder => RepositoryFile.PathOf("tests/Walrus.EndToEnd.Tests/Releases/Stores");
 
-    /// <summary>Builds with stores, by the names of their folders.</summary>
+    /// <summary>
+    /// The folders with stores. <c>VERSION+VERSION</c> has those of the first release after the second has run them until a Raft snapshot.
+    /// </summary>
     public static IEnumerable<string> Builds =>
         Directory.EnumerateDirectories(Folder).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal);
+
+    /// <summary>The release that has written the folder's stores first.</summary>
+    public static string AuthorOf(string build) => build.Split('+')[0];
+
+    /// <summary>The folders that have this archive.</summary>
+    public static TheoryData<string> BuildsWith(string archive) =>
+        [.. Builds.Where(build => File.Exists(Path.Combine(Folder, build, archive)))];
+
+    /// <summary>The releases that have written this archive, with its backup and its bucket.</summary>
+    public static TheoryData<string> AuthorsOf(string archive) =>
+        [.. Builds.Where(build => build == AuthorOf(build) && File.Exists(Path.Combine(Folder, build, archive)))];
 
     public static async Task PackAsync(string folder, string archive)
     {

@@ -171,7 +171,7 @@ public sealed class WorkerFaultTests
         long inFlight = 0;
         foreach ((string topic, string group) in ShopWorker.Queues)
         {
-            if ((await walrus.Admin.GroupsAsync(topic)).Contains(group))
+            if ((await walrus.Admin.ListGroupsAsync(topic)).Any(listed => listed.Group == group))
             {
                 inFlight += (await walrus.Admin.GroupAsync(topic, group)).Partitions.Sum(static partition => partition.InFlight);
             }

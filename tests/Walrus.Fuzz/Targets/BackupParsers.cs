@@ -62,22 +62,24 @@ internal static class BackupParsers
 
         PortableSegmentBuilder builder = new(segment);
         ProducerStamp producer = new(new ProducerId(1), default, default);
-        BatchRegrouper regrouper = new(segment.First.Value, trailer.End.Value, producer, batchBytes: 256) { MaySkip = true };
+        BatchRegrouper regrouper = new(segment.First.Value, trailer.End.Value, producer, batchBytes: 256);
         Memory<byte> rest = file.AsMemory(PortableSegment.HeaderBytes, (int)trailer.BatchBytes);
         while (PortableBatch.TryMeasure(rest.Span, out PortableBatch measured) && measured.Bytes <= rest.Length)
         {
             Memory<byte> batch = rest[..measured.Bytes];
             Checksums.SealBatch(batch.Span);
-            if (!builder.TryAdd(batch.Span) || RecordBatchReader.TryRead(batch) is null || !regrouper.TryAdd(batch.Span))
+            if (!builder.TryAdd(batch.Span) || RecordBatchReader.TryRead(batch) is null)
             {
                 return false;
             }
 
+            regrouper.Add(batch.Span);
             rest = rest[batch.Length..];
         }
 
         _ = builder.Complete();
-        return rest.IsEmpty && regrouper.TryFinish();
+        regrouper.Finish();
+        return rest.IsEmpty;
     }
 
     private static bool ReadIndex(byte[] tail)

@@ -15,7 +15,7 @@ internal static class BatchParsers
 
     private static readonly Codecs Codecs = new();
     private static readonly BatchIntake Intake = new();
-    private static readonly IntakeRules Rules = new() { AllowsTransactional = true, AllowsPlaceholder = true, Level = FormatLevel.Newest };
+    private static readonly IntakeRules Rules = new() { AllowsTransactional = true, AllowsPlaceholder = true };
 
     public static Parser[] All =>
     [

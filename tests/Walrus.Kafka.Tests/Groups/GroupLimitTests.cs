@@ -13,13 +13,11 @@ public sealed class GroupLimitTests
 
     private readonly TestCoordinator<GroupTable> _coordinator;
     private bool _isFull;
-    private bool _isLevelThree = true;
     private Func<double> _memoryUse = static () => 0;
 
     public GroupLimitTests() => _coordinator = new(() => new(default, Guid.NewGuid)
     {
         Topics = static () => Catalog,
-        StoresIdleTimes = () => _isLevelThree,
         MayGrow = (_, _, _) => !_isFull,
         MemoryUse = () => _memoryUse(),
     });
@@ -78,27 +76,6 @@ public sealed class GroupLimitTests
 
         _coordinator.Pass(7 * Day);
         (Table.Bytes, Table.NextDeadline).ShouldBe((0, null));
-    }
-
-    [Fact]
-    public void Time_BeforeLevelThree_IsNeitherStoredNorCountedLater()
-    {
-        _isLevelThree = false;
-        _memoryUse = static () => 0.6;
-        for (int day = 0; day < 10; day++)
-        {
-            _coordinator.Pass(Day);
-            Commit("g", Orders);
-        }
-
-        _coordinator.Log.Concat(((Coordination.ICoordinatorTable)Table).Snapshot().Select(static record => record.Encode()))
-            .ShouldAllBe(static record => record[0] <= 8);
-        _isLevelThree = true;
-        _coordinator.Pass(Day);
-        _coordinator.FailOver();
-        _coordinator.Pass(5 * Day);
-
-        Table.PositionsOf("g").ShouldHaveSingleItem();
     }
 
     [Theory]

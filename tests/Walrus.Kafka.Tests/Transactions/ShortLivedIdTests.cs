@@ -20,7 +20,6 @@ public sealed class ShortLivedIdTests
     public ShortLivedIdTests() => _coordinator = new(() => new(static () => 0)
     {
         TimeoutMax = TimeSpan.FromDays(1),
-        StoresIdleTimes = static () => true,
         IsShortOfMemory = () => NodeBytes > _limit / 2,
         MayGrow = (bytes, ownerBytes, isTransient) =>
             isTransient || NodeBytes + bytes <= _limit - Math.Min(_limit / 3, 16 * (ownerBytes + bytes)),

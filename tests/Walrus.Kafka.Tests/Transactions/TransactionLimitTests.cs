@@ -9,7 +9,7 @@ public sealed class TransactionLimitTests
     private long _producers;
 
     public TransactionLimitTests() => _coordinator =
-        new(() => new(static () => 0) { StoresIdleTimes = static () => true, MayGrow = (_, _, isTransient) => !_isFull || isTransient });
+        new(() => new(static () => 0) { MayGrow = (_, _, isTransient) => !_isFull || isTransient });
 
     [Fact]
     public void Ids_WithDailyFailoversAndRollovers_EachExpireAfterSevenDays()

@@ -212,10 +212,9 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(4, "preferred_username", Subject, true)]
-    [InlineData(5, "sub", Subject, false)]
-    [InlineData(5, "preferred_username", "YW5uZQ==", false)]
-    public void Token_OfAnEarlierSetup_KeepsItsGrantedName(int level, string claim, string name, bool warns)
+    [InlineData("sub", Subject)]
+    [InlineData("preferred_username", "YW5uZQ==")]
+    public void Token_OfAnEarlierSetup_KeepsItsGrantedName(string claim, string name)
     {
         AccessTable table = AccessTable.Empty with
         {
@@ -223,11 +222,7 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         };
         ValidatedToken token = new(name, DateTimeOffset.MaxValue, new HashSet<string>(StringComparer.Ordinal));
 
-        (string? problem, string? warning) =
-            TokenPolicy.Check(token, table, new FormatLevel(level), _issuer.Options with { UserClaim = claim });
-
-        problem.ShouldBeNull();
-        (warning is not null).ShouldBe(warns);
+        TokenPolicy.FindProblem(token, table, _issuer.Options with { UserClaim = claim }).ShouldBeNull();
     }
 
     [Theory]
@@ -275,7 +270,7 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     {
         AccessPatch patch = new() { Users = [new(Deployer) { IsNew = false, LoginBy = "token" }] };
 
-        AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Five).Problem.ShouldNotBeNull().ShouldContain("--no-password");
+        AccessMapper.Read(patch, AccessTable.Empty).Problem.ShouldNotBeNull().ShouldContain("--no-password");
     }
 
     [Fact]
@@ -283,15 +278,14 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     {
         AccessPatch patch = new() { Users = [new("a:b") { IsNew = false, LoginBy = "certificate" }] };
 
-        AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Five).Problem.ShouldNotBeNull().ShouldContain("--client-cert-rules");
+        AccessMapper.Read(patch, AccessTable.Empty).Problem.ShouldNotBeNull().ShouldContain("--client-cert-rules");
     }
 
     [Theory]
-    [InlineData(4, "token", "format level 5")]
-    [InlineData(5, "any", "certificate, token or password")]
-    [InlineData(5, "password", "has no password")]
-    public void Limit_ThatCannotBeStored_IsRejected(int level, string kind, string reason) =>
-        AccessMapper.Read(new AccessPatch { Users = [new(Deployer) { LoginBy = kind }] }, AccessTable.Empty, new FormatLevel(level))
+    [InlineData("any", "certificate, token or password")]
+    [InlineData("password", "has no password")]
+    public void Limit_ThatCannotBeStored_IsRejected(string kind, string reason) =>
+        AccessMapper.Read(new AccessPatch { Users = [new(Deployer) { LoginBy = kind }] }, AccessTable.Empty)
             .Problem.ShouldNotBeNull().ShouldContain(reason);
 
     private static async Task<bool> IsAdministratorAsync(WalrusClient client)

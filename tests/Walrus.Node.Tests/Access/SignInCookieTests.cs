@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.DataProtection;
@@ -23,20 +24,19 @@ public sealed class SignInCookieTests
     [Fact]
     public void Cookie_OfTheLastRelease_IsReadUntilItEndsWithAReason()
     {
-        string cookie = Base64Url.EncodeToString(_protector.Protect(Encoding.UTF8.GetBytes(Released)));
+        using MemoryStream plaintext = new();
+        plaintext.WriteByte(1);
+        using (DeflateStream deflater = new(plaintext, CompressionLevel.Optimal, leaveOpen: true))
+        {
+            deflater.Write(Encoding.UTF8.GetBytes(Released));
+        }
+
+        string cookie = Base64Url.EncodeToString(_protector.Protect(plaintext.ToArray()));
 
         Read(cookie).Ticket.ShouldNotBeNull().RefreshToken.ShouldBe("r");
         _time.Advance(HttpLogin.ConsoleLoginMax);
         Read(cookie).Ticket.ShouldBeNull();
         Read(cookie).Ending.ShouldNotBeNull().ShouldContain("12 hours");
-    }
-
-    [Fact]
-    public void Cookie_BelowLevelFive_IsJsonThatTheLastReleaseReads()
-    {
-        string cookie = Write(FormatLevel.Four, Ticket(refreshTokenChars: 40)).Cookie;
-
-        Encoding.UTF8.GetString(_protector.Unprotect(Base64Url.DecodeFromChars(cookie))).ShouldStartWith("""{"User":"ann",""");
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class SignInCookieTests
     {
         SignInTicket ticket = Ticket(refreshTokenChars);
 
-        (string cookie, int bytes) = Write(FormatLevel.Five, ticket);
+        (string cookie, int bytes) = Write(ticket);
 
         bytes.ShouldBeLessThanOrEqualTo(SignInCookie.ProxyHeaderBytes);
         SignInTicket read = Read(cookie).Ticket.ShouldNotBeNull();
@@ -62,11 +62,11 @@ public sealed class SignInCookieTests
             IdToken = RandomToken(1_200),
         };
 
-    private (string Cookie, int Bytes) Write(FormatLevel level, SignInTicket ticket)
+    private (string Cookie, int Bytes) Write(SignInTicket ticket)
     {
         DefaultHttpContext context = new();
         context.Response.Headers["Others"] = new string('x', 1_100);
-        int bytes = new SignInCookie(_protector, () => level, _time).Write(context, ticket);
+        int bytes = new SignInCookie(_protector, _time).Write(context, ticket);
         return (context.Response.GetTypedHeaders().SetCookie.Single().Value.ToString(), bytes);
     }
 
@@ -74,6 +74,6 @@ public sealed class SignInCookieTests
     {
         DefaultHttpContext context = new();
         context.Request.Headers.Cookie = $"walrus-sign-in={cookie}";
-        return new SignInCookie(_protector, static () => FormatLevel.Five, _time).Read(context);
+        return new SignInCookie(_protector, _time).Read(context);
     }
 }

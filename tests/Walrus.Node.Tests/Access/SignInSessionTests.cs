@@ -44,7 +44,7 @@ public sealed class SignInSessionTests : IAsyncLifetime
             SecurityContext.Of(static () => ClusterMetadata.Empty, recovers: false, tokens, NullLoggerFactory.Instance, _time);
         _sessions = new(
             new(new("console", static () => "secret", PublicUrl: null, new OpenIdConnectFlow()), tokens, security.Audit),
-            new(new EphemeralDataProtectionProvider().CreateProtector("test"), static () => FormatLevel.Five, _time),
+            new(new EphemeralDataProtectionProvider().CreateProtector("test"), _time),
             security,
             _time);
         DefaultHttpContext signIn = new();

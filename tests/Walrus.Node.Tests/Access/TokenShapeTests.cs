@@ -27,7 +27,7 @@ public sealed class TokenShapeTests : IAsyncLifetime
     private const string Auth0 = "'sub':'7f3a','azp':'app','scope':'openid walrus','name':'operator1','permissions':['operator']";
 
     private TestIssuer _issuer = null!;
-    private ClusterMetadata _state = ClusterMetadata.Empty with { Level = FormatLevel.Four };
+    private ClusterMetadata _state = ClusterMetadata.Empty;
 
     private TokenOptions Strict => _issuer.Options with { GroupsClaims = ["groups"], Clients = ["app"], RequiredScope = "walrus" };
 
@@ -69,16 +69,13 @@ public sealed class TokenShapeTests : IAsyncLifetime
     [Theory]
     [InlineData("sub", "'sub':'a','typ':'ID'", "IdTokens")]
     [InlineData("email", "'email':'a@acme.example','email_verified':false", "UnverifiedEmail")]
-    public async Task RiskyToken_FromLevelFour_NeedsTheFlag(string userClaim, string claims, string risk)
+    public async Task RiskyToken_ByDefault_NeedsTheFlag(string userClaim, string claims, string risk)
     {
         TokenOptions options = _issuer.Options with { UserClaim = userClaim };
         TokenRisks allowed = Enum.Parse<TokenRisks>(risk);
 
         (await CheckAsync(claims, options with { AllowedRisks = ~allowed })).Failure!.Reason.ShouldContain("--token-allow");
         (await CheckAsync(claims, options with { AllowedRisks = allowed })).Failure.ShouldBeNull();
-        _state = _state with { Level = FormatLevel.Three };
-        ValidatedToken token = (await CheckAsync(claims, options)).Token.ShouldNotBeNull();
-        TokenPolicy.Check(token, _state.Access, _state.Level, options).Warning.ShouldStartWith("format level 4 will reject it");
     }
 
     [Fact]

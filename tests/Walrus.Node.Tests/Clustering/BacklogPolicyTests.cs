@@ -224,7 +224,7 @@ public sealed class BacklogPolicyTests
     [Fact]
     public void UnderAssignedIndex_AfterEachKindOfChange_EqualsAFullScan()
     {
-        Scene scene = Of(2, level: 4);
+        Scene scene = Of(2);
         UnderAssignedIndex index = new();
         (MetadataCommand Command, int Expected)[] steps =
         [
@@ -250,7 +250,7 @@ public sealed class BacklogPolicyTests
     /// <summary>Creates one partition with two sealed segments of ten records, and an open one. All nodes vote and lack nothing.</summary>
     private void Arrange(int nodes, SegmentAssignment replicas)
     {
-        Scene scene = Of(nodes, level: 4);
+        Scene scene = Of(nodes);
         scene.Does(Create("orders", replicas));
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, replicas));
         scene.Does(new CompleteSeal(Partition(1), Segment(2), scene.Chain(1).Last.Epoch, Life(1), new Offset(20), replicas));

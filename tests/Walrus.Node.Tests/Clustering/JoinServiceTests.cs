@@ -91,7 +91,7 @@ public sealed class JoinServiceTests
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
-        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Two });
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Baseline });
         machine.Do(new CreateSecret(ClusterSecret.Generate()));
         machine.Do(machine.Register(1, Guid.NewGuid(), 1));
         User admin = new User("admin") { IsAdministrator = true }.With(ScramCredential.Of(ScramMechanism.Sha512, "password", "salt"u8));
@@ -159,7 +159,7 @@ public sealed class JoinServiceTests
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
-        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default));
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Baseline });
         machine.Do(machine.Register(1, Guid.NewGuid(), 1));
         ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), feed, new PeerLiveness());
         return new(view, machine, () => [], static _ => new(true), time, NullLoggerFactory.Instance) { Resolver = new(lookUp) };
@@ -170,7 +170,7 @@ public sealed class JoinServiceTests
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
-        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default));
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Baseline });
         machine.Do(machine.Register(1, Guid.NewGuid(), 1));
         machine.Do(machine.Register(2, Guid.NewGuid(), 7));
         PeerLiveness liveness = new();

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
 using Walrus.Cluster.Tests;
@@ -9,14 +8,14 @@ namespace Walrus.Node.Tests.Clustering;
 public sealed class NodeSettingsPublisherTests
 {
     [Fact]
-    public async Task PublishRack_BelowLevelThree_WaitsUntilTheLevelIsRaised()
+    public async Task PublishRack_BeforeTheNodeHasRegistered_WaitsForTheRegistration()
     {
-        FakeCluster cluster = new(Scene.Of(1, level: 2));
-        NodeSettingsPublisher publisher = new(cluster.ViewOf(1), cluster, NullLogger<NodeSettingsPublisher>.Instance);
+        FakeCluster cluster = new(Scene.Of(0));
+        NodeSettingsPublisher publisher = new(cluster.ViewOf(1), cluster);
 
         Task publishing = publisher.PublishRackAsync("a", CancellationToken.None);
         cluster.Proposed.ShouldBeEmpty();
-        cluster.Do(new RaiseLevel(FormatLevel.Three, Scene.Seed));
+        cluster.Do(Scene.Register(1));
 
         await publishing.Soon();
         cluster.State.Nodes[new NodeId(1)].Rack.ShouldBe("a");

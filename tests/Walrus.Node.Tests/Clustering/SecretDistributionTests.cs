@@ -11,7 +11,7 @@ public sealed class SecretDistributionTests
     private static readonly ClusterMetadata Upgraded = ClusterMetadata.Empty with
     {
         Cluster = new ClusterId(Guid.AllBitsSet),
-        Level = FormatLevel.Two,
+        Level = FormatLevel.Baseline,
         Access = AccessTable.Empty with { Mode = AccessMode.Required },
         Nodes = ClusterMetadata.Empty.Nodes.AddRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create(new NodeId(id), SomeNode.Of(id)))),
@@ -58,7 +58,7 @@ public sealed class SecretDistributionTests
         for (int seed = 0; seed < 100; seed++)
         {
             Random random = new(seed);
-            List<ClusterMetadata> log = [Upgraded with { Level = FormatLevel.Three, Secret = ClusterSecret.Generate() }];
+            List<ClusterMetadata> log = [Upgraded with { Secret = ClusterSecret.Generate() }];
             PeerAuthentication[] stored = [.. Enumerable.Repeat(log[0].PeerAuthentication!, 3)];
             for (int step = 0; step < 400; step++)
             {
@@ -99,11 +99,9 @@ public sealed class SecretDistributionTests
     }
 
     [Fact]
-    public void Warning_AtLevelOne_AppearsUnlessPeersNeedTls()
+    public void Warning_WithoutASecret_AppearsUnlessPeersNeedTls()
     {
-        ClusterMetadata state = Upgraded with { Level = FormatLevel.One };
-
-        PeerPortWarning.Describe(state, requiresTls: false).ShouldNotBeNull().ShouldContain("cluster level 2");
-        PeerPortWarning.Describe(state, requiresTls: true).ShouldBeNull();
+        PeerPortWarning.Describe(Upgraded, requiresTls: false).ShouldNotBeNull().ShouldContain("not protected");
+        PeerPortWarning.Describe(Upgraded, requiresTls: true).ShouldBeNull();
     }
 }

@@ -88,7 +88,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     /// <summary>Creates a topic with a partition for each assignment, and serves it on <paramref name="node"/>.</summary>
     public static async Task<FetchRig> StartAsync(
-        int node, IEnumerable<SegmentAssignment> partitions, long stateMemoryBytes = 1 << 30, string? racks = null, int level = 2)
+        int node, IEnumerable<SegmentAssignment> partitions, long stateMemoryBytes = 1 << 30, string? racks = null, int level = 5)
     {
         Scene scene = racks is null ? Scene.Of(3, level) : Scene.InZones(racks);
         scene.Does(Scene.Create(Topic.Name!, [.. partitions]));

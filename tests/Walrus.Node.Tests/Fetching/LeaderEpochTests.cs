@@ -15,7 +15,7 @@ public sealed class LeaderEpochTests
     [InlineData(true)]
     public void Epoch_OfSeveralSegments_EndsWithItsLastSegment(bool endsInAFailover)
     {
-        Scene scene = Of(3, level: 4);
+        Scene scene = Of(3);
         scene.Does(Create("logs", On(1, 2, 3)));
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(1, 2, 3)));
         Epochs.MayBeTruncated(scene.Chain(1), 0).ShouldBeFalse();
@@ -31,15 +31,14 @@ public sealed class LeaderEpochTests
     }
 
     [Theory]
-    [InlineData(4, false, true)]
-    [InlineData(4, true, false)]
-    [InlineData(3, false, false)]
-    public void StaleEpoch_IsFenced_OnlyInAHealthyClusterWithStableEpochs(int level, bool isPeerDown, bool isFenced)
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void StaleEpoch_IsFenced_OnlyInAHealthyCluster(bool isPeerDown, bool isFenced)
     {
         ClusterHealth health = ClusterHealth.AllHealthy;
         health = isPeerDown ? health with { Conditions = health.Conditions.Add(new NodeId(2), NodeCondition.Unreachable) } : health;
 
-        Epochs.FencesStale(new FormatLevel(level), health).ShouldBe(isFenced);
+        Epochs.FencesStale(health).ShouldBe(isFenced);
     }
 
     [Theory]
@@ -49,7 +48,7 @@ public sealed class LeaderEpochTests
     public async Task Fetch_WhileTheFormerLeaderIsUnreachable_GivesLibrdkafkaNoRecordsOfANewerEpoch(
         string software, int epoch, KafkaError error)
     {
-        await using FetchRig rig = await FetchRig.StartAsync(1, [On(3, 1, 2)], level: 4);
+        await using FetchRig rig = await FetchRig.StartAsync(1, [On(3, 1, 2)]);
         rig.Commit(0, 10);
         rig.View.Health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(new NodeId(3), NodeCondition.Unreachable) };
         rig.Nodes.Cluster.Do(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(1)));
@@ -76,7 +75,9 @@ public sealed class LeaderEpochTests
     {
         await using FetchRig rig = await FetchRig.StartAsync(1, [On(1, 2, 3)]);
         rig.Commit(0, 10);
-        rig.Nodes.Cluster.Do(Complete(Partition(1), 1, 1, Life(1), 10, On(1, 2, 3)));
+        rig.View.Health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(new NodeId(3), NodeCondition.Unreachable) };
+        rig.Nodes.Cluster.Do(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(1)));
+        rig.Nodes.Cluster.Do(Complete(Partition(1), 1, 2, Life(1), 10, On(1, 2, 3)));
         rig.Nodes[1].Replicas.Make(new SegmentId(Partition(1), Segment(2)), new Offset(10));
         rig.Nodes[2].Replicas.Make(new SegmentId(Partition(1), Segment(2)), new Offset(10));
         rig.Commit(0, 12, nodes: [2, 1]);

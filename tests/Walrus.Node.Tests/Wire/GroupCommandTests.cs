@@ -136,9 +136,9 @@ public sealed class GroupCommandTests
         }
 
         taken.ShouldBe(30);
-        (await client.GroupsAsync("wide")).ShouldBe(["g"]);
+        (await client.ListGroupsAsync("wide")).Select(static group => group.Group).ShouldBe(["g"]);
         await client.ForgetGroupAsync("wide", "g");
-        (await client.GroupsAsync("wide")).ShouldBeEmpty();
+        (await client.ListGroupsAsync("wide")).ShouldBeEmpty();
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class LevelTests
     [Fact]
     public void Judge_ANodeBelowTheRequiredLevel_IsRefusedByNameInBothDirections()
     {
-        Introduction old = Hello(Identity(2, FormatLevel.First));
+        Introduction old = Hello(Identity(2, FormatLevel.Baseline));
         _roster.ValidateHello(old, static _ => false).IsAccepted.ShouldBeTrue();
         _roster.Accept(old.Identity);
         _roster.Accept(Identity(3, FormatLevel.Newest));
@@ -30,9 +30,21 @@ public sealed class LevelTests
 
         Verdict verdict = _roster.ValidateHello(old, static _ => false);
         verdict.Rejection.ShouldBe(HandshakeError.Level);
-        verdict.Text.ShouldMention($"level {FormatLevel.Newest}", "node 2", "node2:6000", "level 0", "newer release");
+        verdict.Text.ShouldMention($"level {FormatLevel.Newest}", "node 2", "node2:6000", "level 5", "newer release");
         _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Rejection.ShouldBe(HandshakeError.Level);
         _roster.ValidateHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Judge_ANodeOfAReleaseBeforeTheBaseline_IsRefusedFromTheStart()
+    {
+        Introduction old = Hello(Identity(2, FormatLevel.Four));
+
+        Verdict verdict = _roster.ValidateHello(old, static _ => false);
+
+        verdict.Rejection.ShouldBe(HandshakeError.Level);
+        verdict.Text.ShouldMention("node 2", "before 0.3", "stop all nodes");
+        _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Rejection.ShouldBe(HandshakeError.Level);
     }
 
     [Fact]

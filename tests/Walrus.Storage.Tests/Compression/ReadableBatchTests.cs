@@ -6,11 +6,9 @@ namespace Walrus.Storage.Tests.Compression;
 /// <summary>Only batches that both Kafka's Java client and librdkafka can read are stored or served.</summary>
 public sealed class ReadableBatchTests : IDisposable
 {
-    private static readonly IntakeRules Rules = new() { Level = FormatLevel.Five };
+    private static readonly IntakeRules Rules = new();
 
     private readonly BatchIntake _intake = new();
-
-    public static TheoryData<string> DeclaringNoBytes => [.. UnusualBatches.DeclaringNoBytes.Keys];
 
     public static TheoryData<string> Readable => [.. UnusualBatches.Readable.Keys];
 
@@ -31,16 +29,10 @@ public sealed class ReadableBatchTests : IDisposable
         new EntryCheck(codecs).Verify(batch).ShouldBe(BatchFault.None);
         foreach (FormatLevel level in new[] { FormatLevel.Four, FormatLevel.Five })
         {
-            ServedBatches.RecordProducerCodec(batch, level);
+            Tag(batch, level);
             ServedBatches.Convert(batch, int.MaxValue).ShouldBeNull();
         }
     }
-
-    [Theory]
-    [MemberData(nameof(DeclaringNoBytes))]
-    public void Take_DeclaredSizeOfZeroBelowLevelFive_IsRejected(string name) =>
-        _intake.Take(UnusualBatches.DeclaringNoBytes[name], new IntakeRules { Level = FormatLevel.Four }).Fault
-            .ShouldBe(IntakeFault.Compression);
 
     [Theory]
     [MemberData(nameof(UnreadableFrames))]
@@ -75,7 +67,7 @@ public sealed class ReadableBatchTests : IDisposable
     public void Convert_BrotliWithALeaderEpochThatEqualsItsTag_IsUncompressed(int level)
     {
         byte[] batch = UnusualBatches.Compressed(new BrotliCodec(), UnusualBatches.Plain);
-        ServedBatches.RecordProducerCodec(batch, new FormatLevel(level));
+        Tag(batch, new FormatLevel(level));
 
         Serve(batch).ShouldBe(UnusualBatches.Plain);
     }
@@ -85,7 +77,7 @@ public sealed class ReadableBatchTests : IDisposable
     {
         using ZstdCodec codec = new();
         byte[] batch = UnusualBatches.Compressed(codec, UnusualBatches.PlainLarge);
-        ServedBatches.RecordProducerCodec(batch, FormatLevel.Four);
+        Tag(batch, FormatLevel.Four);
 
         using ServedBatches? served = ServedBatches.Convert([.. Enumerable.Repeat(batch, 1_000).SelectMany(copy => copy)], int.MaxValue);
 
@@ -93,9 +85,19 @@ public sealed class ReadableBatchTests : IDisposable
         served.ShouldNotBeNull().Batches.ToArray().ShouldBe([.. Enumerable.Repeat(batch, count).SelectMany(copy => copy)]);
     }
 
+    /// <summary>Marks the batch as a node of that level has stored it.</summary>
+    private static void Tag(byte[] batch, FormatLevel level)
+    {
+        ServedBatches.RecordProducerCodec(batch);
+        if (level < FormatLevel.Five && BatchHeader.TryRead(batch, out BatchHeader header) && header.IsCompressed)
+        {
+            BatchHeader.WriteLeaderEpoch(batch, int.MinValue + (int)header.Compression);
+        }
+    }
+
     private static byte[] ServeAsOlderRelease(byte[] batch)
     {
-        ServedBatches.RecordProducerCodec(batch, FormatLevel.Four);
+        Tag(batch, FormatLevel.Four);
         return Serve(batch);
     }
 

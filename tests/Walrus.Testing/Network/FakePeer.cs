@@ -8,7 +8,11 @@ namespace Walrus.Testing.Network;
 /// <summary>The server's end of one connection.</summary>
 public sealed class FakePeer(Socket socket) : IDisposable
 {
+    /// <summary>How this release responds to WHOAMI, as far as a client's check reads it.</summary>
+    public const string CurrentGreeting = """{"level":6}""";
+
     private readonly NetworkStream _stream = new(socket, ownsSocket: true);
+    private byte[]? _unread;
 
     /// <summary>The number of received bytes that are unread.</summary>
     public int Available => socket.Available;
@@ -20,8 +24,24 @@ public sealed class FakePeer(Socket socket) : IDisposable
     /// <summary>The next request's text; null when the client closed.</summary>
     public async Task<string?> TryReadAsync() => await TryReadBytesAsync() is { } body ? Encoding.UTF8.GetString(body) : null;
 
+    /// <summary>Responds to the first request if it is WHOAMI, and otherwise leaves it unread.</summary>
+    internal async Task GreetAsync(string greeting)
+    {
+        _unread = await TryReadBytesAsync();
+        if (_unread.AsSpan().SequenceEqual("WHOAMI"u8))
+        {
+            _unread = null;
+            await AnswerAsync(greeting);
+        }
+    }
+
     private async Task<byte[]?> TryReadBytesAsync()
     {
+        if (Interlocked.Exchange(ref _unread, null) is { } first)
+        {
+            return first;
+        }
+
         try
         {
             byte[] header = new byte[sizeof(uint)];
@@ -68,7 +88,7 @@ public sealed class FakePeer(Socket socket) : IDisposable
 
     internal async Task ServeBytesAsync(Func<byte[], byte[]?> respond)
     {
-        while (await TryReadBytesAsync() is { } request && RespondUnlessProbe(request) is { } response)
+        while (await TryReadBytesAsync() is { } request && respond(request) is { } response)
         {
             if (response.Length > 0)
             {
@@ -88,9 +108,6 @@ public sealed class FakePeer(Socket socket) : IDisposable
         }
 
         Dispose();
-
-        // The client probes a node whenever a response is late, which a script cannot foresee.
-        byte[]? RespondUnlessProbe(byte[] request) => request.AsSpan().SequenceEqual("WHOAMI"u8) ? "{}"u8.ToArray() : respond(request);
     }
 
     public async Task AnswerAsync(params string[] bodies)

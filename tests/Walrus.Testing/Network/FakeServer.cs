@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 using Walrus.Client;
 using Walrus.Testing.Assertions;
 
@@ -10,6 +11,8 @@ public sealed class FakeServer : IAsyncDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly List<FakePeer> _peers = [];
+    private readonly Channel<FakePeer> _greeted = Channel.CreateUnbounded<FakePeer>();
+    private Task _accepting = Task.CompletedTask;
     private Task _serving = Task.CompletedTask;
 
     /// <summary>Binds the port. Connections are refused until the server listens.</summary>
@@ -34,18 +37,17 @@ public sealed class FakeServer : IAsyncDisposable
         SilenceTimeout = Timeout.InfiniteTimeSpan,
     };
 
-    public void Listen() => _listener.Listen();
+    /// <summary>The response to the request with which a client opens each connection. Null leaves that request to the script.</summary>
+    public string? Greeting { get; init; } = FakePeer.CurrentGreeting;
 
-    public async Task<FakePeer> AcceptAsync()
+    public void Listen()
     {
-        FakePeer peer = new(await _listener.AcceptAsync().Soon());
-        lock (_peers)
-        {
-            _peers.Add(peer);
-        }
-
-        return peer;
+        _listener.Listen();
+        _accepting = Task.Run(AcceptAllAsync);
     }
+
+    /// <exception cref="ChannelClosedException">The server was disposed.</exception>
+    public async Task<FakePeer> AcceptAsync() => await _greeted.Reader.ReadAsync().Soon();
 
     /// <summary>Serves text requests on every connection until disposed.</summary>
     public FakeServer Serve(Func<string, string> answer) => Run(peer => peer.ServeAsync(answer));
@@ -57,32 +59,50 @@ public sealed class FakeServer : IAsyncDisposable
     {
         _serving = Task.Run(async () =>
         {
-            while (true)
+            await foreach (FakePeer peer in _greeted.Reader.ReadAllAsync())
             {
-                FakePeer peer;
-                try
-                {
-                    peer = new FakePeer(await _listener.AcceptAsync());
-                }
-                catch (Exception disposed) when (disposed is SocketException or ObjectDisposedException)
-                {
-                    return;
-                }
-
-                lock (_peers)
-                {
-                    _peers.Add(peer);
-                }
-
                 _ = Task.Run(() => serve(peer));
             }
         });
         return this;
     }
 
+    private async Task AcceptAllAsync()
+    {
+        try
+        {
+            while (true)
+            {
+                FakePeer peer = new(await _listener.AcceptAsync());
+                lock (_peers)
+                {
+                    _peers.Add(peer);
+                }
+
+                _ = GreetAsync(peer);
+            }
+        }
+        catch (Exception disposed) when (disposed is SocketException or ObjectDisposedException)
+        {
+            // The test has ended.
+        }
+    }
+
+    private async Task GreetAsync(FakePeer peer)
+    {
+        if (Greeting is not null)
+        {
+            await peer.GreetAsync(Greeting);
+        }
+
+        _greeted.Writer.TryWrite(peer);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _listener.Dispose();
+        await _accepting.Soon();
+        _greeted.Writer.TryComplete();
         await _serving.Soon();
         lock (_peers)
         {

@@ -13,10 +13,6 @@ internal sealed class UnsupportedApiVersions
 /// <summary>Routes a request to its handler by API key, and handles ApiVersions itself.</summary>
 internal sealed class KafkaDispatcher
 {
-    /// <summary>A node relays DescribeGroups unchanged, and releases before level 5 cannot read version 6.</summary>
-    private static readonly ApiRange[] BeforeLevelFive =
-        [.. ApiVersionTable.All.Select(static range => range.Key == ApiKey.DescribeGroups ? range with { Max = 5 } : range)];
-
     private readonly Dictionary<ApiKey, IKafkaHandler> _handlers = [];
     private readonly IClusterView _view;
 
@@ -74,17 +70,10 @@ internal sealed class KafkaDispatcher
         // kafkajs sends no client software name. It does not retry EndTxn, so it is exempt from ConnectionFence, which rejects the first
         // transactional request on a new connection with a retriable error.
         call.Client.Connection = request.Software is null ? Guid.Empty : Guid.NewGuid();
-        FormatLevel level = _view.State.Level;
-        return new KafkaReply(new ApiVersionsResponse(KafkaError.None, level >= FormatLevel.Five ? ApiVersionTable.All : BeforeLevelFive)
+        return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)
         {
-            Features =
-            [
-                Feature("group.version", 1, FormatLevel.Two), Feature("share.version", 1, FormatLevel.Three),
-                Feature("transaction.version", 2, FormatLevel.Two),
-            ],
-            FeaturesEpoch = level.Value,
+            Features = [new("group.version", 1), new("share.version", 1), new("transaction.version", 2)],
+            FeaturesEpoch = _view.State.Level.Value,
         });
-
-        KafkaFeature Feature(string name, short max, FormatLevel from) => new(name, max, Level: level >= from ? max : (short)0);
     }
 }

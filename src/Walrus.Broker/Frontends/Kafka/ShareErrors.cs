@@ -8,10 +8,8 @@ namespace Walrus.Broker.Frontends.Kafka;
 /// <summary>The errors that the share APIs have in common.</summary>
 internal static class ShareErrors
 {
-    public static ShareOutcome CheckGroup(string group, ClusterMetadata state) =>
-        state.Level < FormatLevel.Three
-            ? new(KafkaError.UnsupportedVersion, "share groups need format level 3: run `walrus-cli cluster level 3`")
-        : GroupAdminService.TryParseName(group, out _) ? default
+    public static ShareOutcome CheckGroup(string group) => GroupAdminService.TryParseName(group, out _)
+        ? default
         : new(KafkaError.InvalidGroupId, $"a share group's ID has 1 to {NameRules.CharsMax} bytes, without spaces or control characters");
 
     /// <summary>Admin clients retry COORDINATOR_NOT_AVAILABLE, and these operations are idempotent.</summary>

@@ -252,8 +252,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Reconciler reconciler = new(
             View,
             [
-                state => _eviction.Reconcile(state, Group.Status),
-                directory.Reconcile,
+                _ => _eviction.Reconcile(_feed.Replayed, Group.Status),
+                _ => directory.Reconcile(_feed.Replayed),
                 Data.Reconcile,
                 _records.Reconcile,
                 members.Reconcile,
@@ -287,7 +287,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private async Task CheckMetadataLossAsync(CancellationToken cancellationToken)
     {
         string? forgotten = Group.Status.Loss;
-        if (forgotten is null && await CatchUpAsync(cancellationToken) && Data.Segments.FindUnknown(View.State) is { } segment)
+        if (forgotten is null && await CatchUpAsync(cancellationToken) && Data.Segments.FindUnknown(_feed.Replayed) is { } segment)
         {
             forgotten = $"The store has records of segment {segment}, which is missing from the metadata.";
         }
@@ -320,8 +320,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
         using CancellationTokenSource given = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        BaselineUpgrade upgrade = new(_feed, Proposer, CatchUpAsync, _context.Logging.CreateLogger<BaselineUpgrade>());
         Task entering = new NodeRegistration(
-            _context, View, Proposer, Data.Segments.Settled, _context.Logging.CreateLogger<NodeRegistration>())
+            _context, View, Proposer, upgrade, Data.Segments.Settled, _context.Logging.CreateLogger<NodeRegistration>())
             .EnterAsync(record, becomeMember, given.Token);
         if (await Task.WhenAny(entering, Ended) == Ended && await Ended is { } cause)
         {
@@ -384,7 +385,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _loops.Run("metadata reconciliation", reconciler.RunAsync);
         _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _context.Engine).RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
-        NodeSettingsPublisher publisher = new(View, Proposer, _context.Logging.CreateLogger<NodeSettingsPublisher>());
+        NodeSettingsPublisher publisher = new(View, Proposer);
         _loops.Run("publishing the listeners", stop => publisher.PublishListenersAsync(Advertised.Listeners, stop));
         _loops.Run("publishing the rack", stop => publisher.PublishRackAsync(_context.Options.Rack, stop));
         Data.RunIn(_loops, _health, Group);

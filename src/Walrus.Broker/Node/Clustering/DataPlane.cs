@@ -86,7 +86,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         };
         Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, context.Logging);
         Groups = new QueueRouter(view, _cursorHost, hooks.ForQueues(_calls), time, context.Logging);
-        KafkaRelay = new CoordinatorRelay(view, _calls);
+        KafkaRelay = new CoordinatorRelay(_calls);
         CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, context.Logging.CreateLogger<GroupHost>());
         LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);
         KafkaGroups = new GroupHost(

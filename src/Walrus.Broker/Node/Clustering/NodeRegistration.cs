@@ -9,7 +9,12 @@ namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>Registers and activates this node at startup. The first node also bootstraps the cluster. Every step is idempotent.</summary>
 internal sealed partial class NodeRegistration(
-    NodeDependencies context, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
+    NodeDependencies context,
+    IClusterView view,
+    IMetadataProposer proposer,
+    BaselineUpgrade upgrade,
+    Task settled,
+    ILogger<NodeRegistration> log)
 {
     /// <summary>Partition count of the internal topic that stores consumer positions, like Kafka's <c>__consumer_offsets</c>.</summary>
     private const int CursorTopicPartitions = 8;
@@ -27,25 +32,7 @@ internal sealed partial class NodeRegistration(
         ClusterId cluster = new(record.Cluster);
         if (record.Phase == NodePhase.Founding)
         {
-            if (context.Options.AdminPassword is "")
-            {
-                throw new NodeStartException(
-                    "The administrator's password (WALRUS_ADMIN_PASSWORD, or AdminPassword in an embedded broker) is empty, so anyone "
-                    + "could log in. Set a password, or remove the setting to create a cluster that accepts clients without a login.");
-            }
-
-            await ProposeAsync(
-                new BootstrapCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
-            if (record.Secret?.ToAuthentication() is { } authentication)
-            {
-                await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
-            }
-
-            if (context.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
-            {
-                User administrator = PasswordUsers.Create(context.Options.AdminUser, password, isAdministrator: true);
-                await ProposeAsync(new ChangeAccess(0, [new SetUser(administrator), new SetMode(AccessMode.Required)]), cancellationToken);
-            }
+            await FoundAsync(record, cancellationToken);
         }
 
         if (record.Phase != NodePhase.Joining)
@@ -53,6 +40,7 @@ internal sealed partial class NodeRegistration(
             await ProposeAsync(Registration(cluster), cancellationToken);
         }
 
+        await upgrade.RunAsync(cancellationToken);
         if (context.Options.RequiresLogins)
         {
             await RequireLoginsAsync(cancellationToken);
@@ -85,6 +73,30 @@ internal sealed partial class NodeRegistration(
         }
 
         LogEntered(view.Own, cluster);
+    }
+
+    private async Task FoundAsync(NodeRecord record, CancellationToken cancellationToken)
+    {
+        if (context.Options.AdminPassword is "")
+        {
+            throw new NodeStartException(
+                "The administrator's password (WALRUS_ADMIN_PASSWORD, or AdminPassword in an embedded broker) is empty, so anyone "
+                + "could log in. Set a password, or remove the setting to create a cluster that accepts clients without a login.");
+        }
+
+        BootstrapCluster bootstrap = new(new ClusterId(record.Cluster), Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() };
+        await ProposeAsync(bootstrap, cancellationToken);
+        await upgrade.RunAsync(cancellationToken); // An older release may have begun the bootstrap.
+        if (record.Secret?.ToAuthentication() is { } authentication)
+        {
+            await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
+        }
+
+        if (context.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
+        {
+            User administrator = PasswordUsers.Create(context.Options.AdminUser, password, isAdministrator: true);
+            await ProposeAsync(new ChangeAccess(0, [new SetUser(administrator), new SetMode(AccessMode.Required)]), cancellationToken);
+        }
     }
 
     /// <summary>Runs before the node serves clients, and before a joining node becomes a voter that the cluster would then miss.</summary>
@@ -180,7 +192,7 @@ internal sealed partial class NodeRegistration(
 
             if (outcome.Status == ProposalStatus.Rejected)
             {
-                throw new NodeStartException("The Raft metadata service of this node has stopped; see the log for the cause.");
+                throw NodeStartException.RaftStopped();
             }
         }
     }

@@ -11,7 +11,7 @@ internal sealed record NodeStats
     /// <summary>Triples of topic ID, partition and high watermark, for each partition that the node leads.</summary>
     public required IReadOnlyList<long> Ends { get; init; }
 
-    /// <summary>The size in bytes of the open segment of each partition in <see cref="Ends"/>. Null from older builds.</summary>
+    /// <summary>The size in bytes of the open segment of each partition in <see cref="Ends"/>.</summary>
     public IReadOnlyList<long>? OpenBytes { get; init; }
 
     /// <summary>The consumer groups that the node coordinates.</summary>
@@ -28,7 +28,7 @@ internal sealed record NodeStats
 
     public string? Version { get; init; }
 
-    /// <summary>The produce requests since the start, counted by latency bucket. Null from older builds.</summary>
+    /// <summary>The produce requests since the start, counted by latency bucket.</summary>
     public IReadOnlyList<long>? ProduceLatencies { get; init; }
 
     /// <summary>The round of disk balancing that the node is running, or null.</summary>
@@ -44,13 +44,12 @@ internal sealed record GroupStats(string Name, long Topic, bool IsKafka, int? Me
     /// <summary>The number of values per partition in <see cref="Places"/>.</summary>
     public const int PlaceNumbers = 4;
 
-    /// <summary>Null for a group without a dead-letter topic, before the first count, and from older builds.</summary>
+    /// <summary>Null for a group without a dead-letter topic, and before the first count.</summary>
     public long? OpenLetters { get; init; }
 
     /// <summary>In Unix milliseconds.</summary>
     public long? OldestLetterTime { get; init; }
 
-    /// <summary>Null from older builds.</summary>
     public UnfinishedStats? Unfinished { get; init; }
 }
 

@@ -17,8 +17,7 @@ internal static class PeerPortWarning
         IEnumerable<NodeId> pending = state.Nodes.Values
             .Where(node => node.Status != NodeStatus.Removed && (node.LacksSecret || state.Secret is null))
             .Select(static node => node.Id);
-        return "The peer port is not protected: anyone who reaches it can pose as a node. " + (state.Level < FormatLevel.Two
-            ? "Upgrade every node, then run `walrus-cli cluster level 2`."
-            : $"These nodes have not stored the cluster secret yet: {string.Join(", ", pending)}. Start or remove any that is down.");
+        return "The peer port is not protected: anyone who reaches it can pose as a node. "
+            + $"These nodes have not stored the cluster secret yet: {string.Join(", ", pending)}. Start or remove any that is down.";
     }
 }

@@ -138,8 +138,6 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
         (isTransient && Budget.Guarantees(Serving.Sum(static coordinator => coordinator.TransientBytes), bytes, ownerBytes))
         || Budget.Admits(Bytes, bytes, ownerBytes);
 
-    protected bool StoresIdleTimes() => _view.State.Level >= FormatLevel.Three;
-
     protected abstract TCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<TTable> log);
 
     /// <summary>Called when a request for a key is rejected because its coordinator cannot reach a quorum.</summary>

@@ -7,20 +7,14 @@ namespace Walrus.Broker.Node.Coordinators;
 /// Forwards Kafka requests to their coordinator's node, so that a client can send them to any node. The payload is a
 /// <see cref="RelayOrigin"/> followed by the client's unchanged request. The reply is the encoded Kafka response.
 /// </summary>
-internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) : IPeerRequestHandler
+internal sealed class CoordinatorRelay(INodeRpcClient calls) : IPeerRequestHandler
 {
-    /// <summary>
-    /// The message type used below format level 2, in which the <see cref="RelayOrigin"/> contains only the client's host.
-    /// </summary>
-    private static readonly MessageKind HostKind = new(3);
-
     private static readonly MessageKind OriginKind = new(5);
     public static readonly PeerErrorCode NotReady = new(PeerErrorCode.ServicesFrom);
 
     private IRelayTarget? _target;
 
-    public void RegisterWith(PeerServices services) =>
-        services.OnRequest(ClusterChannels.Groups, HostKind, this).OnRequest(ClusterChannels.Groups, OriginKind, this);
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, OriginKind, this);
 
     /// <summary>Sets the handler for forwarded requests. They are rejected until then.</summary>
     public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
@@ -29,8 +23,7 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
     public async ValueTask<NodeResponse> ForwardAsync(
         NodeId node, RelayOrigin origin, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        bool isHostOnly = view.State.Level < FormatLevel.Two;
-        PeerPayload request = new(origin.Encode(isHostOnly), frame);
+        PeerPayload request = new(origin.Encode(), frame);
         if (request.Length > PeerOptions.PeerFrameBytesMax)
         {
             return new NodeResponse(NodeResponseStatus.NotTaken, default, "the request is too large to forward to the coordinator");
@@ -38,8 +31,7 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
 
         try
         {
-            return await calls.AskAsync(
-                node, ClusterChannels.Groups, isHostOnly ? HostKind : OriginKind, request, timeout, cancellationToken);
+            return await calls.AskAsync(node, ClusterChannels.Groups, OriginKind, request, timeout, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -56,7 +48,7 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
         // Copy the payload out of the peer connection's buffer, because a JoinGroup can wait for minutes.
         ReadOnlyMemory<byte> frame = request.Payload.ToArray();
         return Volatile.Read(ref _target) is not { } target ? PeerReply.Reject(NotReady, "The node is still starting.")
-            : RelayOrigin.Take(ref frame, request.Kind == HostKind) is { } origin
+            : RelayOrigin.Take(ref frame) is { } origin
                 && await target.ExecuteRelayedAsync(origin, frame, cancellationToken) is { } response
                 ? PeerReply.Answer(new PeerPayload(response))
             : PeerReply.Reject(NotReady, "The forwarded Kafka request is malformed or has an unsupported version.");

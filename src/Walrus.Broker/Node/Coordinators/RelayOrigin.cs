@@ -21,7 +21,7 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default, Group
     public const string MirrorClientId = "walrus-mirror";
 
     /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>
-    public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload, bool isHostOnly)
+    public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload)
     {
         if (payload.IsEmpty || payload.Length <= payload.Span[0])
         {
@@ -31,23 +31,19 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default, Group
         RelayOrigin origin = new(Encoding.UTF8.GetString(payload.Span.Slice(1, payload.Span[0])));
         payload = payload[(1 + payload.Span[0])..];
         KafkaReader from = new(payload, version: 0, isFlexible: true);
-        origin = isHostOnly ? origin : origin with { Connection = from.Uuid(), Principal = GroupPrincipal.Read(ref from) };
+        origin = origin with { Connection = from.Uuid(), Principal = GroupPrincipal.Read(ref from) };
         payload = payload[^from.Remaining..];
         return from.IsBroken ? null : origin;
     }
 
-    public ReadOnlyMemory<byte> Encode(bool isHostOnly)
+    public ReadOnlyMemory<byte> Encode()
     {
         byte[] host = Encoding.UTF8.GetBytes(Host);
         ArrayBufferWriter<byte> bytes = new();
         KafkaWriter to = new(bytes, version: 0, isFlexible: true);
         to.Raw([(byte)host.Length, .. host]);
-        if (!isHostOnly)
-        {
-            to.Uuid(Connection);
-            GroupPrincipal.Write(to, Principal);
-        }
-
+        to.Uuid(Connection);
+        GroupPrincipal.Write(to, Principal);
         return bytes.WrittenMemory;
     }
 }

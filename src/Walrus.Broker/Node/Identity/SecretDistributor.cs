@@ -15,7 +15,7 @@ internal enum SecretStep
 }
 
 /// <summary>
-/// Distributes the shared secret for peer authentication when a cluster is upgraded to format level 2. One node's proposed secret is
+/// Distributes the shared secret for peer authentication when a cluster of an older release has none. One node's proposed secret is
 /// committed, each node stores and confirms it, and then all nodes require it. A new cluster has a secret from its first start, and a
 /// joining node receives it in the join response. A rotated secret is stored and confirmed in the same way.
 /// </summary>
@@ -46,7 +46,7 @@ internal sealed partial class SecretDistributor
     /// </summary>
     public static SecretStep Next(ClusterMetadata state, NodeId own, PeerAuthentication? stored) => state.PeerAuthentication switch
     {
-        null => stored is null && state.Level >= FormatLevel.Two ? SecretStep.Create : SecretStep.Wait,
+        null => stored is null && state.Cluster != ClusterId.None ? SecretStep.Create : SecretStep.Wait,
         { } agreed when stored is null || agreed.IsNewerThan(stored) => SecretStep.Store,
         _ => state.FindNode(own) is { LacksSecret: true, Status: not NodeStatus.Removed } ? SecretStep.Confirm : SecretStep.Wait,
     };

@@ -38,7 +38,7 @@ internal sealed record JoinResponse
     /// <summary>The server's SCRAM challenge in response to <see cref="JoinRequest.Login"/>.</summary>
     public byte[]? LoginToken { get; init; }
 
-    /// <summary>The shared secret for peer authentication, sent only after a successful registration. Null below format level 2.</summary>
+    /// <summary>The shared secret for peer authentication, sent only after a registration. Null until the cluster has one.</summary>
     public SecretRecord? Secret { get; init; }
 
     /// <summary>The cluster's members, voters first.</summary>

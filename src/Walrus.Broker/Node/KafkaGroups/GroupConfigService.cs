@@ -32,7 +32,7 @@ internal sealed record GroupConfigRequest(
         });
         to.Bool(ReplacesAll);
         to.Bool(ValidateOnly);
-        to.Bool(IsRestore); // Older builds ignore this byte.
+        to.Bool(IsRestore);
         return bytes.WrittenMemory;
     }
 }

@@ -45,7 +45,6 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
         HeartbeatInterval = _heartbeatInterval,
         MayGrow = MayGrow,
         MemoryUse = () => (double)Bytes / Budget.Limit,
-        StoresIdleTimes = StoresIdleTimes,
         HasShareOffsets = group => !_view.State.Queues.Of(group).ShareTopics.IsEmpty,
         ShareSettings = group => TimeoutsOf(_view.State.Queues.Of(group)),
         IsShareGroupOrdered = group => _view.State.Queues.Of(group).OrdersByKey,

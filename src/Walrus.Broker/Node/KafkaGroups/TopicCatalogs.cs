@@ -12,7 +12,7 @@ internal sealed class TopicCatalogs(IClusterView view)
 {
     private readonly Lock _gate = new();
     private ClusterMetadata? _seen;
-    private (TopicId Next, int Topics, int Partitions, long Access, FormatLevel Level) _version;
+    private (TopicId Next, int Topics, int Partitions, long Access) _version;
     private TopicCatalog _catalog = TopicCatalog.Empty;
 
     public TopicCatalog Current()
@@ -27,9 +27,8 @@ internal sealed class TopicCatalogs(IClusterView view)
 
             _seen = state;
             AccessTable access = state.Access;
-            (TopicId, int, int, long, FormatLevel) version =
-                (state.NextTopic, state.Topics.Count, state.Topics.Values.Sum(static topic => topic.Partitions.Length), access.Version,
-                    state.Level);
+            (TopicId, int, int, long) version =
+                (state.NextTopic, state.Topics.Count, state.Topics.Values.Sum(static topic => topic.Partitions.Length), access.Version);
             if (version != _version)
             {
                 _version = version;

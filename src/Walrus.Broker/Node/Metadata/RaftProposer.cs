@@ -10,12 +10,12 @@ internal sealed class RaftProposer(RaftClient raft, MetadataFeed feed) : IMetada
     public async ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
     {
         // A stale local format level is safe, because levels only increase.
-        if (CommandLevels.Fit(command, feed.State.Level) is not { } fitting)
+        if (!CommandLevels.MayPropose(command, feed.State.Level))
         {
             return ProposalOutcome.LevelTooLow;
         }
 
-        RaftResult response = await raft.ProposeAsync(CommandCodec.Encode(fitting), cancellationToken);
+        RaftResult response = await raft.ProposeAsync(CommandCodec.Encode(command), cancellationToken);
         return response.End switch
         {
             RaftOutcome.Done => new ProposalOutcome(ProposalStatus.Applied, (MetadataResult?)response.Answer),

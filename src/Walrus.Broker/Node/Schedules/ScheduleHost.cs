@@ -28,7 +28,7 @@ internal sealed class ScheduleHost
 
     public void Reconcile(ClusterMetadata state)
     {
-        if (ReferenceEquals(_seen.Topics, state.Topics) && _seen.Level == state.Level)
+        if (ReferenceEquals(_seen.Topics, state.Topics))
         {
             return;
         }
@@ -110,14 +110,13 @@ internal sealed class ScheduleHost
     {
         (ClusterMetadata before, ClusterMetadata state) = (_updated, context.View.State);
         _updated = state;
-        if (_running.Count == 0 && state.Level == before.Level && !state.TopicsChangedSince(before).Any(static one => one.Now.IsSchedule))
+        if (_running.Count == 0 && !state.TopicsChangedSince(before).Any(static one => one.Now.IsSchedule))
         {
             return;
         }
 
         Dictionary<(PartitionId, LeaderEpoch), Running> led = [];
-        bool isSupported = state.Level >= FormatLevel.Four;
-        foreach (TopicMetadata topic in state.Topics.Values.Where(one => isSupported && one is { IsSchedule: true, IsMirror: false }))
+        foreach (TopicMetadata topic in state.Topics.Values.Where(static one => one is { IsSchedule: true, IsMirror: false }))
         {
             foreach ((int number, PartitionMetadata log) in topic.Partitions.Index().Where(one => one.Item.Last.Leader == context.View.Own))
             {

@@ -31,7 +31,7 @@ internal sealed class ScheduleQueries(IClusterView view, ScheduleHost host, INod
             return null;
         }
 
-        ScheduleDocument all = view.State.Level < FormatLevel.Four ? Unknown(null) : await QueryLeadersAsync(topic, flushes: false);
+        ScheduleDocument all = await QueryLeadersAsync(topic, flushes: false);
         string? problem = settings.FindObstacle(view.State, topic) ?? all.Problem;
         return all with { Target = settings.Target.Value, DelayMaxMs = settings.DelayMaxMs, Problem = problem };
     }

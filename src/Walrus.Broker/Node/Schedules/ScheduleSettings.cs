@@ -7,7 +7,6 @@ namespace Walrus.Broker.Node.Schedules;
 /// <summary>The configs of a schedule topic (docs/scheduling.md).</summary>
 internal sealed record ScheduleSettings(TopicName Target, long DelayMs, long DelayMaxMs, TimeSpan Retention, bool IsPaused)
 {
-    public const string NeedsLevel = "scheduled delivery needs format level 4: run `walrus-cli cluster level 4`";
     public const long DelayMaxMsDefault = 7 * TimeSpan.MillisecondsPerDay;
     public const long RetentionMsDefault = TimeSpan.MillisecondsPerHour;
     public const long DurationMsMax = 366 * TimeSpan.MillisecondsPerDay;
@@ -40,19 +39,13 @@ internal sealed record ScheduleSettings(TopicName Target, long DelayMs, long Del
 
     /// <summary>Returns why the due records of <paramref name="topic"/> stay pending, or null.</summary>
     public string? FindObstacle(ClusterMetadata state, TopicMetadata topic) =>
-        state.Level < FormatLevel.Four ? NeedsLevel
-        : topic.IsMirror ? "a mirror delivers nothing until it is promoted"
+        topic.IsMirror ? "a mirror delivers nothing until it is promoted"
         : IsPaused ? $"the schedule is paused: set {ScheduleNames.Paused}=false"
         : FindTargetProblem(state, topic.Partitions.Length);
 
-    /// <summary>Returns the faults of the records that later ones pass. Below level 5, a checkpoint cannot leave them pending.</summary>
+    /// <summary>Returns the faults of the records that later ones pass.</summary>
     public RecordFaults FindRejectedFaults(ClusterMetadata state)
     {
-        if (state.Level < FormatLevel.Five)
-        {
-            return RecordFaults.None;
-        }
-
         bool needsKeys = state.FindTopic(Target) is { Configuration.Extra.IsCompacted: true };
         return needsKeys ? RecordFaults.NoSpace | RecordFaults.NoKey : RecordFaults.NoSpace;
     }

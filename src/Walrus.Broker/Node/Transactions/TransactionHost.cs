@@ -75,7 +75,6 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
     {
         MayGrow = MayGrow,
         IsShortOfMemory = () => Budget.IsHalfFull(Bytes),
-        StoresIdleTimes = StoresIdleTimes,
         TimeoutMax = TimeoutMax,
     };
 

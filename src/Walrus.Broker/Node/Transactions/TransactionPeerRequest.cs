@@ -91,8 +91,8 @@ internal abstract record PartitionRequest(int Partition) : TransactionPeerReques
 /// <summary>Queries a producer's unfinished transaction. The response contains its number, or 0 if there is none.</summary>
 internal sealed record FindUnfinished(int Partition, long Producer) : PartitionRequest(Partition);
 
-/// <summary>See <see cref="TransactionCoordinator.HoldCommitsAsync"/>. Requires format level 3.</summary>
+/// <summary>See <see cref="TransactionCoordinator.HoldCommitsAsync"/>.</summary>
 internal sealed record HoldCommits(int Partition, Guid Id, TimeSpan Lease) : PartitionRequest(Partition);
 
-/// <summary>See <see cref="TransactionCoordinator.ReleaseCommits"/>. Requires format level 3.</summary>
+/// <summary>See <see cref="TransactionCoordinator.ReleaseCommits"/>.</summary>
 internal sealed record ReleaseCommits(int Partition, Guid Id) : PartitionRequest(Partition);

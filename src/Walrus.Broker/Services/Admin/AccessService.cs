@@ -27,7 +27,10 @@ internal sealed class AccessService(
         tokens is not { SeesAllGroups: false },
         tokens?.CliClientId is { } client
             ? new(tokens.Issuer.OriginalString, client, tokens.SignInScopes) { Parameters = tokens.SignInParameters }
-            : null);
+            : null)
+    {
+        Level = FormatLevel.Newest.Value,
+    };
 
     /// <summary>Returns the users and grants as this node knows them.</summary>
     public AccessDocument Describe() => AccessMapper.Of(view.State.Access, tokens);
@@ -64,10 +67,8 @@ internal sealed class AccessService(
     }
 
     /// <summary>Returns why the cluster cannot enforce these grants, or null.</summary>
-    public string? FindUnenforceable(IEnumerable<Grant> grants, FormatLevel level) => grants.Select(grant => grant switch
+    public string? FindUnenforceable(IEnumerable<Grant> grants) => grants.Select(grant => grant switch
     {
-        { IsGroup: true } when level < FormatLevel.Four =>
-            $"a grant for Group:{grant.User} needs format level 4; upgrade every node, and run `walrus-cli cluster level 4`",
         { IsGroup: true, IsDenied: true } when tokens is { SeesAllGroups: false } =>
             $"a token without groups could avoid the deny for Group:{grant.User}; {TokenPolicy.GroupDenyFix}",
         _ => null,
@@ -79,8 +80,8 @@ internal sealed class AccessService(
         string? problem = null;
         BrokerError? error = await UpdateAsync(session, state =>
         {
-            (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access, state.Level);
-            problem ??= FindUnenforceable(changes.OfType<AddGrant>().Select(static add => add.Grant), state.Level);
+            (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access);
+            problem ??= FindUnenforceable(changes.OfType<AddGrant>().Select(static add => add.Grant));
             foreach (SetUser set in changes.OfType<SetUser>())
             {
                 problem ??= FindTokenLockout(state.Access, set.User);

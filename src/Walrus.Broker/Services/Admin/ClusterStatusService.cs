@@ -54,7 +54,7 @@ internal sealed class ClusterStatusService(
         view.State.Nodes.Values.FirstOrDefault(node => node.Id.Value == request.Node) is not { } member
             ? new BrokerError(BrokerErrorCode.NotFound, $"unknown node {request.Node}")
             : await Stats.ReportAsync(member.Id, request.Full ? ReportScope.Full : ReportScope.Settings) is { } found ? found
-            : BrokerError.Unavailable($"node {request.Node} ({member.Name}) does not respond, or runs an older release");
+            : BrokerError.Unavailable($"node {request.Node} ({member.Name}) does not respond");
 
     /// <summary>Builds the status document from the nodes' reports. Visits every segment.</summary>
     internal static ClusterDocument Describe(

@@ -29,14 +29,9 @@ internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TierOwn
 
     private IEnumerable<string> ProblemsOf(ClusterMetadata state, TierTotals totals)
     {
-        if (tier is null || state.Level < FormatLevel.Two)
+        if (tier is null)
         {
-            return
-            [
-                tier is null
-                    ? "a topic has remote.storage.enable=true or segments in an object store, but this node was started without --tier"
-                    : "uploads to tiered storage need format level 2: run `walrus-cli cluster level 2`",
-            ];
+            return ["a topic has remote.storage.enable=true or segments in an object store, but this node was started without --tier"];
         }
 
         string?[] others =

@@ -17,9 +17,6 @@ internal sealed class BackupCutService(
 
     private static readonly TimeSpan LeaseMin = TimeSpan.FromSeconds(3);
 
-    private static readonly BrokerError NeedsLevel =
-        BrokerError.Invalid("consistent backups need format level 3: run `walrus-cli cluster level 3`");
-
     public async ValueTask<Result<BackupCutDocument>> TakeAsync()
     {
         // The first reading holds no commits. It keeps an unavailable partition from delaying producers, and sizes the lease.
@@ -30,7 +27,7 @@ internal sealed class BackupCutService(
             return cut.Error;
         }
 
-        if (await CheckLevelAsync() is { } error)
+        if (await log.Lookup.CatchUpAsync() is { } error)
         {
             return error;
         }
@@ -61,24 +58,13 @@ internal sealed class BackupCutService(
             return BrokerError.Invalid($"invalid request: duration_ms must be from 0 to {CompactionPause.DurationMsMax}");
         }
 
-        if (await CheckLevelAsync() is { } error)
+        if (await log.Lookup.CatchUpAsync() is { } error)
         {
             return error;
         }
 
         await pause.BroadcastAsync(durationMs);
         return null;
-    }
-
-    /// <summary>Catches up with the metadata leader, and checks that all nodes know the requests of this service.</summary>
-    private async ValueTask<BrokerError?> CheckLevelAsync()
-    {
-        if (await log.Lookup.CatchUpAsync() is { } stale)
-        {
-            return stale;
-        }
-
-        return view.State.Level < FormatLevel.Three ? NeedsLevel : null;
     }
 
     private async Task<BrokerError?> SendToAllAsync(int coordinators, Func<int, PartitionRequest> request)

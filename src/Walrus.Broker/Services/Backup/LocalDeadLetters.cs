@@ -44,9 +44,7 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
                 if (_tails[topic.PartitionId(number)].Letters is [var oldest, ..])
                 {
                     warnings.Add($"the dead letters from offset {oldest.At} of {topic.Name}/{number} were not uploaded: "
-                        + (state.Level >= FormatLevel.Five
-                            ? "the open ones are written again"
-                            : "they are written again, even if they were retried before"));
+                        + "the open ones are written again");
                 }
 
                 if (first.Value > local)

@@ -142,9 +142,9 @@ internal sealed class RestoreService(
     {
         foreach (SavedGroupConfigDocument? saved in groups)
         {
-            if (saved is not { Group.Length: > 0 } || view.State.Level < FormatLevel.Two)
+            if (saved is not { Group.Length: > 0 })
             {
-                return BrokerError.Invalid(SavingErrors.Invalid("group configs need a group ID and format level 2"));
+                return BrokerError.Invalid(SavingErrors.Invalid("group configs need a group ID"));
             }
 
             if (await restorer.ConfigureAsync(saved.Group, saved.Configs!) is { } error)

@@ -73,8 +73,7 @@ internal sealed class ConsumerGroupService(
 
         GroupDetailDocument[] withLag = await Task.WhenAll(ofKafka.Value.Select(async found =>
             found with { Offsets = await Task.WhenAll(found.Offsets.Select(AddLagAsync)) }));
-        bool mayBeNative = GroupAdminService.TryParseName(group, out CursorName name)
-            && GroupAdminService.CheckName(name, view.State.Level) is null;
+        bool mayBeNative = GroupAdminService.TryParseName(group, out CursorName name);
         Result<GroupDetailDocument[]> ofTopics = await CollectAsync<TopicMetadata, GroupDetailDocument>(
             mayBeNative ? topics.Value : [], topic => DescribeNativeAsync(topic.Name, name));
         return ofTopics.Map(found => new GroupDetailsDocument([.. withLag, .. found]));
@@ -88,11 +87,6 @@ internal sealed class ConsumerGroupService(
         if (!isValidName)
         {
             return BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
-        }
-
-        if (GroupAdminService.CheckName(name, view.State.Level) is { } needsLevel)
-        {
-            return needsLevel;
         }
 
         if (await CheckTimeUnitAsync(topic, request) is { } ambiguous)

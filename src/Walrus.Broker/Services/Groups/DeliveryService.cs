@@ -39,7 +39,7 @@ internal sealed class DeliveryService(
         RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
     {
         Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
-        if ((topic.Error ?? CheckLevel(kind, group)) is { } error)
+        if (topic.Error is { } error)
         {
             return error;
         }
@@ -68,14 +68,8 @@ internal sealed class DeliveryService(
             return search.Error;
         }
 
-        if (CheckLevel(kind, group) is { } unsupported)
-        {
-            return unsupported;
-        }
-
         // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
-        bool storesReason = kind == RequestKind.Reject ? groups.SupportsLevelFour : groups.SupportsLevelFive;
         QueueRpcRequest request = new(VerbOf(kind), new QueueKey(topic.Id, group.Group))
         {
             Receipts = receipts,
@@ -83,7 +77,7 @@ internal sealed class DeliveryService(
             IsUnused = group.IsUnused,
             Delay = group.Delay,
             RunsAlone = group.RunsAlone,
-            Reason = storesReason ? group.Reason : null,
+            Reason = group.Reason,
         };
         QueueSettlement settled = await groups.SettleAsync(request, CancellationToken.None);
         if (settled.Status != CursorStatus.Done)
@@ -146,24 +140,4 @@ internal sealed class DeliveryService(
         RequestKind.Reject => QueueVerb.Reject,
         _ => QueueVerb.Extend,
     };
-
-    private BrokerError? CheckLevel(RequestKind kind, GroupRequest group)
-    {
-        if ((group.IsWhole || kind == RequestKind.Reject) && !groups.SupportsQueues)
-        {
-            return BrokerError.Invalid(GroupErrors.QueuesNeedLevel);
-        }
-
-        if ((group.KeepsExhausted || group.IsUnused) && !groups.SupportsLevelFour)
-        {
-            return BrokerError.Invalid(group.IsUnused ? GroupErrors.UnusedNeedsLevel : GroupErrors.KeepNeedsLevel);
-        }
-
-        if ((group.IsolatesSuspects || group.RunsAlone || group.Delay is not null) && !groups.SupportsLevelFive)
-        {
-            return BrokerError.Invalid(GroupErrors.NeedsLevelFive);
-        }
-
-        return null;
-    }
 }

@@ -18,12 +18,6 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
     public static bool TryParseName(string text, out CursorName name) =>
         CursorName.TryParse(text, out name) && !text.StartsWith("__walrus_", StringComparison.Ordinal) && !text.Any(char.IsWhiteSpace);
 
-    /// <summary>Rejects a group name that the cluster's format level cannot store.</summary>
-    public static BrokerError? CheckName(CursorName group, FormatLevel level) =>
-        group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First
-            ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group))
-            : null;
-
     /// <summary>Converts a failed coordinator call to an error.</summary>
     public static BrokerError ErrorOf(CursorStatus status, TopicName topic, string? reason) => status switch
     {
@@ -58,7 +52,7 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
         }
 
         QueueRpcResponse description = await groups.CallAsync(
-            new QueueRpcRequest(QueueVerb.Describe, new(topic.Id, group)) { IsWhole = groups.SupportsQueues }, CancellationToken.None);
+            new QueueRpcRequest(QueueVerb.Describe, new(topic.Id, group)) { IsWhole = true }, CancellationToken.None);
         if (description.Status == CursorStatus.Empty)
         {
             return BrokerError.NotFound(GroupErrors.UnknownGroup(name, group));
@@ -118,7 +112,7 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
                 return error;
             }
 
-            if (Configs is null || !groups.SupportsQueues)
+            if (Configs is null)
             {
                 return null;
             }
@@ -127,7 +121,7 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
         }
     }
 
-    /// <summary>Creates a group at the log start offsets, unless it exists. Needs format level 3.</summary>
+    /// <summary>Creates a group at the log start offsets, unless it exists.</summary>
     public async ValueTask<BrokerError?> CreateAtStartAsync(TopicMetadata topic, CursorName group)
     {
         QueueRpcRequest request = new(QueueVerb.Create, new QueueKey(topic.Id, group))

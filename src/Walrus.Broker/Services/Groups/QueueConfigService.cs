@@ -33,14 +33,7 @@ internal sealed class QueueConfigService(IClusterView view, TopicLookup topics, 
         BrokerError? error = await UpdateAsync(group, (state, before) =>
         {
             after = before.Change(changes);
-            if (isRestore && state.Level < QueueConfig.Declared.Level)
-            {
-                after = after.With([new(QueueConfig.Declared.Name, null)]); // The restored configs then count as an operator's.
-            }
-
             string? problem = after.FindProblem()
-                ?? (after.FindAbove(state.Level) is { Level.Value: var level } config
-                    ? $"{config.Name} needs format level {level}: run `walrus-cli cluster level {level}`" : null)
                 ?? (!isRestore && after.DeadLetterTopic is { } name && name != before.DeadLetterTopic
                     ? FindDeadLetterProblem(state, name) : null);
             return problem is not null
@@ -59,9 +52,7 @@ internal sealed class QueueConfigService(IClusterView view, TopicLookup topics, 
 
     private Task<BrokerError?> UpdateAsync(string group, Func<ClusterMetadata, QueueSettings, Result<QueueSettings>> change) =>
         _updater.UpdateAsync(state =>
-            state.Level < FormatLevel.Three
-                ? BrokerError.Invalid(GroupErrors.QueuesNeedLevel) with { KafkaCode = KafkaError.InvalidRequest }
-            : !GroupAdminService.TryParseName(group, out _)
+            !GroupAdminService.TryParseName(group, out _)
                 ? BrokerError.Invalid(GroupErrors.InvalidGroupName(group)) with { KafkaCode = KafkaError.InvalidGroupId }
             : change(state, state.Queues.Of(group)).Map<MetadataCommand?>(after =>
                 after == state.Queues.Of(group) ? null : new ConfigureQueue(state.Queues.Version, group, after)));

@@ -21,12 +21,7 @@ internal sealed class QueueOperations(
             return key.Error ?? BrokerError.TopicGone(name);
         }
 
-        QueueRpcResponse retries = QueueRpcResponse.Empty;
-        if (groups.SupportsLevelFive)
-        {
-            retries = await groups.CallAsync(new QueueRpcRequest(QueueVerb.ListRetries, key.Value), CancellationToken.None);
-        }
-
+        QueueRpcResponse retries = await groups.CallAsync(new QueueRpcRequest(QueueVerb.ListRetries, key.Value), CancellationToken.None);
         if (retries.Status != CursorStatus.Empty && GroupAdminService.ErrorOf(retries, name) is { } error)
         {
             return error;
@@ -104,11 +99,6 @@ internal sealed class QueueOperations(
 
     private BrokerError? Check(TopicName name, UnblockRecordRequest request)
     {
-        if (!groups.SupportsLevelFive)
-        {
-            return BrokerError.Invalid("invalid request: unblocking a record needs format level 5; run `walrus-cli cluster level 5`");
-        }
-
         if ((uint)request.Partition >= view.State.FindTopic(name)?.Partitions.Length)
         {
             return BrokerError.UnknownPartition(name, request.Partition);

@@ -71,7 +71,7 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
         };
         Dictionary<string, string?> missing =
             defaults.Where(one => !stored.Configs.ContainsKey(one.Key)).ToDictionary(StringComparer.Ordinal);
-        if (missing.Count > 0 && view.State.Level >= QueueConfig.Declared.Level)
+        if (missing.Count > 0)
         {
             IEnumerable<string> declared = stored.Text(QueueConfig.Declared)?.Split(',').Where(stored.Configs.ContainsKey) ?? [];
             missing[QueueConfig.Declared.Name] = string.Join(',', declared.Union(missing.Keys, StringComparer.Ordinal));

@@ -7,21 +7,13 @@ namespace Walrus.Broker.Services;
 /// <summary>Reads and stores <see cref="ClosedLetters"/>, as groups and cursors of the dead-letter topic.</summary>
 internal sealed class ClosedLetterStore(SharedCursors cursors, QueueRouter groups)
 {
-    /// <summary>False if only a prefix of a partition's letters can be closed.</summary>
-    public bool ClosesSingleLetters => groups.SupportsLevelFive;
-
     public async Task<Result<ClosedLetters>> ReadAsync(LetterQueue queue, PartitionId partition)
     {
         CursorRpcResponse broker = await cursors.PositionAsync(partition, BrokerCursorOf(queue), CancellationToken.None);
         CursorRpcResponse others = await cursors.PositionAsync(partition, OthersCursorOf(queue), CancellationToken.None);
         QueueRpcResponse returned = await groups.DescribeAsync(partition.Topic, HostedLetters.RetryGroup, CancellationToken.None);
-        QueueRpcResponse finished = QueueRpcResponse.Empty;
-        if (ClosesSingleLetters)
-        {
-            QueueKey key = new(partition.Topic, queue.ClosingGroup);
-            finished = await groups.CallAsync(new(QueueVerb.ListFinished, key) { Partition = partition.Number }, CancellationToken.None);
-        }
-
+        QueueRpcRequest list = new(QueueVerb.ListFinished, new(partition.Topic, queue.ClosingGroup)) { Partition = partition.Number };
+        QueueRpcResponse finished = await groups.CallAsync(list, CancellationToken.None);
         if ((ErrorOf(broker, queue) ?? ErrorOf(others, queue) ?? ErrorOf(returned, queue) ?? ErrorOf(finished, queue)) is { } error)
         {
             return error;
@@ -39,27 +31,6 @@ internal sealed class ClosedLetterStore(SharedCursors cursors, QueueRouter group
 
     public async Task<BrokerError?> CloseAsync(LetterQueue queue, PartitionId partition, IEnumerable<OffsetRange> ranges) =>
         ErrorOf(await groups.FinishAsync(partition, queue.ClosingGroup, ranges, CancellationToken.None), queue);
-
-    /// <summary>Closes all letters below <paramref name="end"/>, in the form that nodes below format level 5 read.</summary>
-    public async Task<BrokerError?> ClosePrefixAsync(LetterQueue queue, PartitionId partition, ClosedLetters before, Offset end)
-    {
-        if (await AdvanceAsync(BrokerCursorOf(queue), before.BrokerCursor) is { } error)
-        {
-            return error;
-        }
-
-        return await AdvanceAsync(OthersCursorOf(queue), before.OthersCursor);
-
-        async Task<BrokerError?> AdvanceAsync(CursorName cursor, Offset position)
-        {
-            if (end <= position)
-            {
-                return null;
-            }
-
-            return ErrorOf(await cursors.CommitAsync(partition, cursor, end, CancellationToken.None), queue);
-        }
-    }
 
     private static CursorName BrokerCursorOf(LetterQueue queue) => new($"retry-{LetterGroups.HashOf(queue.Source.Name, queue.Group)}");
 

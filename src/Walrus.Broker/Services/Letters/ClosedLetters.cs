@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Which of a queue's letters in one partition have been retried or discarded. Below format level 5, and in earlier releases, a retry
-/// stores only how far it has come, in cursors. No I/O; not thread-safe.
+/// Which of a queue's letters in one partition have been retried or discarded. Below format level 5, a retry stored only how far it
+/// had come, in cursors. No I/O; not thread-safe.
 /// </summary>
 /// <param name="closed">The closed offsets. They can include records that are not letters of this queue.</param>
 /// <param name="broker">The cursor for the letters of Walrus brokers.</param>
@@ -13,10 +13,6 @@ namespace Walrus.Broker.Services;
 /// <param name="returned">The position of <see cref="HostedLetters.RetryGroup"/>.</param>
 internal sealed class ClosedLetters(AckedOffsets closed, Offset broker, Offset others, Offset returned)
 {
-    public Offset BrokerCursor => broker;
-
-    public Offset OthersCursor => others;
-
     /// <summary>Returns the first offset at or after <paramref name="at"/> that can hold an open letter.</summary>
     public Offset SkipFrom(Offset at) => closed.SkipFrom(Offset.Max(at, Offset.Min(broker, others)));
 

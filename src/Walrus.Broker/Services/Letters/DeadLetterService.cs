@@ -13,9 +13,6 @@ namespace Walrus.Broker.Services;
 internal sealed class DeadLetterService(
     IClusterView view, OffsetResolver offsets, ClosedLetterStore store, Func<RecordMover> newMover, TimeProvider time)
 {
-    private const string NeedsLevel =
-        "invalid request: selecting or discarding dead letters needs format level 5; run `walrus-cli cluster level 5`";
-
     /// <summary>Must read the newest configs.</summary>
     public required Func<string, ValueTask<Result<QueueSettings>>> FindSettings { get; init; }
 
@@ -56,11 +53,6 @@ internal sealed class DeadLetterService(
         if (scan.Error is not null)
         {
             return scan.Error;
-        }
-
-        if (!store.ClosesSingleLetters)
-        {
-            return BrokerError.Invalid(NeedsLevel);
         }
 
         long discarded = 0;
@@ -144,7 +136,7 @@ internal sealed class DeadLetterService(
         _ => "",
     };
 
-    private BrokerError? CheckRetry(LetterQueue queue, RetryDeadLettersRequest request, LetterSelection selection)
+    private static BrokerError? CheckRetry(LetterQueue queue, RetryDeadLettersRequest request, LetterSelection selection)
     {
         if (queue.Source.Configuration.Extra.IsCompacted)
         {
@@ -158,7 +150,7 @@ internal sealed class DeadLetterService(
             return BrokerError.Invalid($"invalid request: an edit needs one letter, and at most {LetterListing.ValueBytesMax} bytes");
         }
 
-        return selection.IsAll || store.ClosesSingleLetters ? null : BrokerError.Invalid(NeedsLevel);
+        return null;
     }
 
     private async Task<Result<LetterScan>> BeginAsync(

@@ -40,12 +40,12 @@ internal sealed class LetterRepublisher(
         }
 
         HashSet<Offset> stored = [];
-        (Offset Letter, BrokerError Error)? firstFailure = null;
+        BrokerError? firstFailure = null;
         foreach ((Offset letter, Task<BrokerError?> outcome) in appends)
         {
             if (await outcome is { } error)
             {
-                firstFailure ??= (letter, error);
+                firstFailure ??= error;
             }
             else
             {
@@ -54,19 +54,9 @@ internal sealed class LetterRepublisher(
         }
 
         Republished += stored.Count;
-        BrokerError? unsaved = await CloseAsync(page, stored, firstFailure?.Letter ?? page.Scanned.To);
-        return firstFailure?.Error ?? unsaved;
-    }
-
-    private Task<BrokerError?> CloseAsync(LetterPage page, HashSet<Offset> stored, Offset prefixEnd)
-    {
-        if (!store.ClosesSingleLetters)
-        {
-            return store.ClosePrefixAsync(queue, page.Partition, page.Closed, prefixEnd);
-        }
-
         List<OffsetRange> ranges = page.Closed.Close(page.Scanned, page.Open.Select(static letter => letter.Offset), stored);
-        return store.CloseAsync(queue, page.Partition, ranges);
+        BrokerError? unsaved = await store.CloseAsync(queue, page.Partition, ranges);
+        return firstFailure ?? unsaved;
     }
 
     private Task<BrokerError?> AppendAsync(ParsedLetter letter, Entry? record)

@@ -69,7 +69,7 @@ internal static class MirrorPlans
 
         MirrorState mirror = new(request.Source, Math.Max(before.Extra.Mirror?.CaughtUpMs ?? 0, request.CaughtUpMs))
         {
-            FollowsStart = request.Trims is not null && state.Level >= FormatLevel.Four,
+            FollowsStart = request.Trims is not null,
         };
         return SettingsMapper.Apply(patch, before, defaults).Then(after => With(after, mirror));
     }

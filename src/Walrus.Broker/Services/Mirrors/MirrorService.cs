@@ -25,11 +25,6 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             return stale;
         }
 
-        if (view.State.Level < FormatLevel.Three && request is not RetentionPreviewRequest)
-        {
-            return BrokerError.Invalid(MirrorTexts.NeedsLevel);
-        }
-
         return request switch
         {
             MirrorListRequest list => Encode(await ListAsync(list.Patterns), MirrorJson.Default.MirrorListDocument),
@@ -50,8 +45,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
         view.State.Cluster.ToString(),
         await Task.WhenAll(
             view.State.Topics.Values.Where(topic => !topic.IsInternal && TopicPatterns.Match(patterns, topic.Name.Value))
-                .Select(DescribeAsync)),
-        view.State.Level.Value);
+                .Select(DescribeAsync)));
 
     private async Task<Result<MeasuredBytes>> PromoteAsync(MirrorPromotionRequest request)
     {

@@ -152,7 +152,6 @@ internal sealed class MirroredGroups(
         return new MirrorOffsetsDocument(stored, HasMembers: false);
     }
 
-    /// <summary>Below format level 5, two mirrors can interleave here and lower an offset. The promotion then raises it again.</summary>
     private async Task<Result<MirrorOffsetsDocument>> RaiseQueueAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
     {
         QueueRpcResponse before = await data.Groups.DescribeAsync(topic.Id, name, CancellationToken.None);

@@ -21,7 +21,7 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
 
     /// <summary>Calls <paramref name="visitor"/> for each record until it returns false, unless the batch is malformed.</summary>
     public void Visit(ReadOnlyMemory<byte> batch, EntryPredicate visitor) =>
-        _ = intake.Take(batch, new IntakeRules { Level = view.State.Level, AllowsTransactional = true, Visitor = visitor });
+        _ = intake.Take(batch, new IntakeRules { AllowsTransactional = true, Visitor = visitor });
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(
@@ -46,8 +46,6 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
         DateTimeOffset now = time.GetUtcNow();
         IntakeRules rules = RulesOf(topic, now) with
         {
-            Level = view.State.Level,
-
             // Restored and copied records are exempt, because they have aged since they were accepted.
             Oldest = new EntryTimestamp(long.TryParse(topic.Extra.Find(BehindMax), CultureInfo.InvariantCulture, out long behind)
                 ? now.ToUnixTimeMilliseconds() - behind
@@ -65,7 +63,7 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
             return new BatchValidation(IntakeFault.Entries, problem) { RejectedRecords = schedule.Rejected };
         }
 
-        ServedBatches.RecordProducerCodec(MemoryMarshal.AsMemory(validation.Batch.Bytes).Span, rules.Level);
+        ServedBatches.RecordProducerCodec(MemoryMarshal.AsMemory(validation.Batch.Bytes).Span);
         return validation;
     }
 

@@ -142,12 +142,7 @@ internal sealed class ProduceService(
     public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka)
     {
         BatchValidator validator = topic.IsSchedule ? ScheduleValidator : _validator;
-        BatchKind allowed = BatchKind.Plain;
-        if (view.State.Level >= FormatLevel.Two)
-        {
-            allowed = isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder;
-        }
-
+        BatchKind allowed = isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder;
         return validator.Validate(topic, batch, defaultBytesMax, allowed, StartSchemaIdCheck(topic), StartScheduleCheck(topic));
     }
 
@@ -165,7 +160,7 @@ internal sealed class ProduceService(
         }
 
         long gap = batch.Length >= sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(batch.Span) : 0;
-        if (gap is > 0 and <= MaxGap && view.State.Level >= FormatLevel.Two)
+        if (gap is > 0 and <= MaxGap)
         {
             // Clear the base offset field, which holds the gap, because validation requires it to be 0.
             batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]];
@@ -316,13 +311,8 @@ internal sealed class ProduceService(
         return false;
     }
 
-    private BrokerError? CheckCondition(TopicMetadata topic, AppendCondition condition)
+    private static BrokerError? CheckCondition(TopicMetadata topic, AppendCondition condition)
     {
-        if (view.State.Level < FormatLevel.Three)
-        {
-            return BrokerError.Invalid(MirrorTexts.NeedsLevel);
-        }
-
         if (condition.Topic == topic.Id)
         {
             return null;

@@ -19,8 +19,7 @@ internal sealed class ScheduleCheck(ScheduleSettings settings, ClusterMetadata s
     public TopicMetadata? Target { get; } = state.FindTopic(settings.Target);
 
     /// <summary>Why the batch is rejected, or null.</summary>
-    public string? Problem { get; private set; } =
-        state.Level < FormatLevel.Four ? ScheduleSettings.NeedsLevel : settings.FindTargetProblem(state);
+    public string? Problem { get; private set; } = settings.FindTargetProblem(state);
 
     /// <summary>The indexes of the first rejected records.</summary>
     public List<int> Rejected { get; } = [];

@@ -11,7 +11,7 @@ internal static class ScheduleConfigRules
         [.. TopicConfig.All.Values.Where(static config => config.Name.StartsWith("walrus.schedule.", StringComparison.Ordinal))];
 
     /// <summary>Checks the topic by itself.</summary>
-    public static string? FindProblem(TopicConfiguration before, TopicConfiguration after, FormatLevel level)
+    public static string? FindProblem(TopicConfiguration before, TopicConfiguration after)
     {
         if (ScheduleSettings.Of(after) is not { } settings)
         {
@@ -23,8 +23,7 @@ internal static class ScheduleConfigRules
             || (after.Sets(RetentionLimits.Bytes) && after.Retention!.BytesMax is not null);
         bool setsPartitioner =
             after.Extra is { Partitioner: not null, Mirror: null } && after.Extra.Partitioner != before.Extra.Partitioner;
-        return level < FormatLevel.Four ? ScheduleSettings.NeedsLevel
-            : expires || after.Extra.IsCompacted
+        return expires || after.Extra.IsCompacted
                 ? "retention and compaction would delete the pending records of a schedule topic: remove those settings, and limit the "
                     + $"delivered records with {ScheduleNames.Retention}"
             : after.Acks is not (null or AckPolicy.Quorum) ? "a schedule topic stores its own progress: set acks=quorum"

@@ -141,18 +141,15 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();
     }
 
-    /// <summary>
-    /// Maps Kafka topic UUIDs to internal topic IDs. It is rebuilt when a topic is created or the format level is raised, because UUIDs are
-    /// assigned at those times.
-    /// </summary>
+    /// <summary>Maps Kafka topic UUIDs to internal topic IDs. It is rebuilt when a topic is created.</summary>
     private sealed class UuidIndex(ClusterMetadata state)
     {
-        private readonly (TopicId, FormatLevel) _version = (state.NextTopic, state.Level);
+        private readonly TopicId _nextTopic = state.NextTopic;
 
         public Dictionary<Guid, TopicId> Ids { get; } = state.Topics.Values
             .DistinctBy(static topic => topic.Uuid.Value)
             .ToDictionary(static topic => topic.Uuid.Value, static topic => topic.Id);
 
-        public bool Covers(ClusterMetadata current) => _version == (current.NextTopic, current.Level);
+        public bool Covers(ClusterMetadata current) => _nextTopic == current.NextTopic;
     }
 }

@@ -37,13 +37,6 @@ internal sealed partial class TopicService(
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
     public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after)
     {
-        bool addsProtection = after.Extra.IsProtected && !before.Extra.IsProtected;
-        bool addsValidation = after.Extra.ValidatesSchemaIds && !before.Extra.ValidatesSchemaIds;
-        if (view.State.Level < FormatLevel.Three && (addsProtection || addsValidation))
-        {
-            return "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`";
-        }
-
         if (after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true")
         {
             return $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false";
@@ -54,7 +47,7 @@ internal sealed partial class TopicService(
             return unmet;
         }
 
-        return ScheduleConfigRules.FindProblem(before, after, view.State.Level)
+        return ScheduleConfigRules.FindProblem(before, after)
             ?? TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
     }
 
@@ -361,17 +354,7 @@ internal sealed partial class TopicService(
             return dependent;
         }
 
-        // Below level 3 the metadata ignores the setting, as older nodes do, but a restored topic can have it.
-        BrokerError? error;
-        if (view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected)
-        {
-            error = BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected));
-        }
-        else
-        {
-            error = await CommitDeletionAsync(new DeleteTopic(topic.Id));
-        }
-
+        BrokerError? error = await CommitDeletionAsync(new DeleteTopic(topic.Id));
         if (error is null && view.State.Queues.WithDeadLettersIn(topic.Name).ToArray() is [var group, ..] groups)
         {
             LogDeadLettersDeleted(Log, topic.Name, group, groups.Length - 1);

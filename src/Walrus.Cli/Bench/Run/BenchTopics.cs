@@ -76,15 +76,6 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
         }
     }
 
-    private async Task<IEnumerable<string>> ListAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await client.TopicsAsync(cancellationToken)).Select(static topic => topic.Name);
-        }
-        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand)
-        {
-            return []; // The original Walrus server can neither list nor delete topics.
-        }
-    }
+    private async Task<IEnumerable<string>> ListAsync(CancellationToken cancellationToken) =>
+        (await client.TopicsAsync(cancellationToken)).Select(static topic => topic.Name);
 }

@@ -305,7 +305,7 @@ internal sealed class QueueLedger
 
     private FailedDelivery WithBackoff(Deliveries part, FailedDelivery failure)
     {
-        if (failure.Kind != FailureKind.Retry || _queue.Metadata.Level < FormatLevel.Five)
+        if (failure.Kind != FailureKind.Retry)
         {
             return failure;
         }

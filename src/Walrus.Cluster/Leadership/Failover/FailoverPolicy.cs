@@ -97,7 +97,7 @@ public static class FailoverPolicy
     {
         if (segment.Status == SegmentStatus.Sealing)
         {
-            // A leader of an older release starts the seal of its own segment when it cannot reach its followers.
+            // A leader starts the seal of its own segment if a replica is corrupt, and did so before 0.2 for unreachable followers.
             return segment.Coordinator == segment.Leader ? SealReason.FollowersUnreachable : SealReason.Unfinished;
         }
 

@@ -205,7 +205,6 @@ internal sealed class SealOperation(
         ClusterMetadata state = view.State;
         bool mayBe = end.IsCertain
             && end.Offset == segment.Base
-            && state.Level > FormatLevel.First
             && state.FindTopic(wanted.Partition.Topic) is { IsInternal: false };
         if (!mayBe
             || state.FindNode(segment.Leader.Node) is not { Status: NodeStatus.Alive, CurrentIncarnation: var leader }

@@ -25,7 +25,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
                 _counted = time.GetTimestamp();
             }
 
-            // Nodes of an older release do not report their broken links, so any of the old replicas may have one.
+            // If no report names the broken link, any of the old replicas may have it.
             bool isCauseUnknown = reason == SealReason.FollowersUnreachable && current.Replicas.Nodes.All(_facts.Health.IsHealthy);
             PlacementFacts facts = isCauseUnknown ? _facts.Avoiding(current.Replicas) : _facts;
             SegmentAssignment? next = SegmentPlacement.AfterFailover(facts, current, Factor(state, partition));
@@ -36,14 +36,13 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
 
     /// <summary>
     /// True if the segment has an even number of replicas, fewer than it should have. A failover must then store the sealed segment on more
-    /// than half that number of nodes, for example on two nodes for two replicas. Always false at format level 0, where a failover cannot
-    /// add a replica on another node.
+    /// than half that number of nodes, for example on two nodes for two replicas.
     /// </summary>
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
         ClusterMetadata state = view.State;
         int wanted = Math.Min(Factor(state, partition), state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed));
-        return state.Level > FormatLevel.First && replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
+        return replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
     }
 
     /// <summary>

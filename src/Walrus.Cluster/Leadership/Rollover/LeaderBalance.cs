@@ -35,10 +35,7 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, IReadOnly
             return null;
         }
 
-        // Older releases balance only the totals, and would undo these moves.
-        bool considersTopics = state.Level >= FormatLevel.Four;
-        if (considersTopics && partition.Kind == LeaderKind.Stable && partition.Topic.Partitions.Length > ImbalanceMax
-            && LeadsTooMany(placement, InTopic))
+        if (partition.Kind == LeaderKind.Stable && partition.Topic.Partitions.Length > ImbalanceMax && LeadsTooMany(placement, InTopic))
         {
             return MoveToLeast(InTopic, Total);
         }
@@ -48,15 +45,9 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, IReadOnly
             return null;
         }
 
-        if (!considersTopics)
-        {
-            return MoveToLeast(Total, static _ => 0);
-        }
-
         if (IsRotating(partition))
         {
-            SegmentAssignment? next = MoveToLeast(Total, InTopic);
-            return partition.Segment.Origin.Rotates || KeepsTopicEven(partition.Topic, next) ? next : null;
+            return MoveToLeast(Total, InTopic);
         }
 
         SegmentAssignment? other = LeadsTooMany(placement, Fixed) ? MoveToLeast(Fixed, InTopic) : null;
@@ -99,9 +90,8 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, IReadOnly
     private Dictionary<NodeId, int> LeadershipsOf(TopicMetadata topic) =>
         _leadershipsByTopic.GetValueOrDefault(topic.Id) ?? (_leadershipsByTopic[topic.Id] = CountLeaders(topic.Partitions));
 
-    /// <summary>An idle partition does not count, because it would fill another node's share. Below level 5, that is unknown.</summary>
-    private bool IsRotating(LedPartition partition) =>
-        partition.Kind == LeaderKind.Rotating && (partition.Segment.Origin.Rotates || state.Level < FormatLevel.Five);
+    /// <summary>An idle partition does not count, because it would fill another node's share.</summary>
+    private static bool IsRotating(LedPartition partition) => partition.Kind == LeaderKind.Rotating && partition.Segment.Origin.Rotates;
 
     private Dictionary<NodeId, int> CountFixedLeaderships()
     {

@@ -67,11 +67,11 @@ internal static class LeaderRule
         return mustResign ? RolloverReason.LeaderUnhealthy : null;
     }
 
-    /// <summary>A partition that a fault has moved off its requested replicas returns to them. Older releases would undo that.</summary>
+    /// <summary>A partition that a fault has moved off its requested replicas returns to them.</summary>
     private static RolloverReason? FindReturn(LeaderContext cluster, LedPartition partition, AllowedNodes allowed)
     {
         bool isElsewhere = allowed.Requested?.AreReplicasOf(partition.Segment) == false;
-        return isElsewhere && cluster.State.Level >= FormatLevel.Five ? RolloverReason.Reassignment : null;
+        return isElsewhere ? RolloverReason.Reassignment : null;
     }
 
     /// <summary>
@@ -158,11 +158,6 @@ internal static class LeaderRule
         }
 
         RolloverDecision decision = new(partition.Id, partition.Open.Segment, partition.Open.Epoch, reason, next);
-        if (cluster.State.Level < FormatLevel.Five)
-        {
-            return decision;
-        }
-
         bool isFull = reason is RolloverReason.Entries or RolloverReason.Bytes;
         bool rotates = partition.Kind == LeaderKind.Rotating && (isFull || partition.Segment.Origin.Rotates);
         bool moves = next.Leader.Node != partition.Segment.Leader.Node;

@@ -25,9 +25,7 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     private async ValueTask<CompleteSeal> QueryAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
         ClusterMetadata state = view.State;
-        if (state.Level == FormatLevel.First
-            || state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment
-            || command.End <= segment.Base)
+        if (state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment || command.End <= segment.Base)
         {
             return command;
         }
@@ -46,9 +44,9 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         // Restarted replicas know no times. If only one replica is left to report them, its clock alone must not decide retention.
         bool isUnconfirmed = segment.Replicas.Count > 1 && responses.Count(static replica => replica?.Times is not null) == 1;
 
-        // A tie is left to the upload, which queries all clocks. Below level 4, an older build could upload with the earlier clock.
+        // A tie is left to the upload, which queries all clocks.
         // A compacted topic would fall back to this node's clock, which may be the earlier one.
-        isUnconfirmed |= state.Level >= FormatLevel.Four && !state.Compacts(command.Partition.Topic) && AreTimesTied(replicas);
+        isUnconfirmed |= !state.Compacts(command.Partition.Topic) && AreTimesTied(replicas);
         return isUnconfirmed ? described with { Facts = new SealedSegmentStats(described.Facts.Bytes, null) } : described;
     }
 
@@ -67,7 +65,7 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         {
             ReplicaStats? replica = null;
             NodeId node = segment.IsSealed ? segment.Replicas.Nodes.FirstOrDefault(view.IsLive) : segment.Leader.Node;
-            if (segment.KnownBytes is null && view.State.Level > FormatLevel.First && view.IsLive(node))
+            if (segment.KnownBytes is null && view.IsLive(node))
             {
                 ContentRequest request = new(new SegmentId(id, segment.Number));
                 _ = await time.WithinAsync(

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Lets a backup delay compaction passes, which would remove records that it has yet to copy. The pause is only in memory and may miss a
-/// node, so the backup must still check whether a pass has run. Requires format level 3.
+/// node, so the backup must still check whether a pass has run.
 /// </summary>
 internal sealed class CompactionPause(IClusterView view, INodeRpcClient calls, TimeProvider time) : IPeerRequestHandler
 {

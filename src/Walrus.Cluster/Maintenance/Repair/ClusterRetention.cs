@@ -97,7 +97,7 @@ internal sealed class ClusterRetention(
             PartitionStart[] confirmed = [.. some.Where(start => RetentionOf(current, start) == RetentionOf(state, start))];
             if (confirmed.Length > 0)
             {
-                await GiveUpAsync(current, confirmed, cancellationToken);
+                _log.Trimmed(confirmed, await proposer.ProposeAsync(new AdvanceStarts([.. confirmed]), cancellationToken));
             }
         }
     }
@@ -140,26 +140,4 @@ internal sealed class ClusterRetention(
         topic.IsInternal || topic.Configuration.Extra.Mirror is { FollowsStart: true }
             ? RetentionBounds.Keep
             : state.SettingsOf(topic).Retention;
-
-    /// <summary>
-    /// Advances the log start offsets of many partitions with one metadata command. A cluster still on the oldest metadata format lacks
-    /// that command, so there whole segments are deleted, one partition at a time.
-    /// </summary>
-    private async ValueTask GiveUpAsync(ClusterMetadata state, PartitionStart[] starts, CancellationToken cancellationToken)
-    {
-        AdvanceStarts all = new([.. starts]);
-        if (CommandLevels.LevelOf(all) <= state.Level)
-        {
-            _log.Trimmed(starts, await proposer.ProposeAsync(all, cancellationToken));
-            return;
-        }
-
-        foreach (PartitionStart start in starts)
-        {
-            if (state.FindPartition(start.Partition)?.Segments.LastOrDefault(segment => segment.SealedEnd <= start.Start) is { } through)
-            {
-                _log.Trimmed([start], await proposer.ProposeAsync(new TrimSegments(start.Partition, through.Number), cancellationToken));
-            }
-        }
-    }
 }

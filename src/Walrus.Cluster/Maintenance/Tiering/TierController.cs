@@ -107,7 +107,7 @@ internal sealed class TierController
     {
         _ = await uploads.SweepAsync();
         ClusterMetadata state = _context.View.State;
-        if (state.Level < FormatLevel.Two || (state.TierId == Guid.Empty && !TierPolicy.PartitionsOf(state).Any()))
+        if (state.TierId == Guid.Empty && !TierPolicy.PartitionsOf(state).Any())
         {
             _context.Log.Forget(TierOwnership.Operation);
             return;

@@ -49,6 +49,5 @@ internal static class UploadTimes
 
     /// <summary>True if one clock recorded the segment's times, and the other nodes are a majority.</summary>
     private static bool CanBeOutvoted(ClusterMetadata state, TopicId topic, SegmentMetadata segment) =>
-        segment is { Replicas.Count: 1, Object: null } && state.Level >= FormatLevel.Four && !state.Compacts(topic)
-        && ClusterClock.NodesOf(state).Count() > 2;
+        segment is { Replicas.Count: 1, Object: null } && !state.Compacts(topic) && ClusterClock.NodesOf(state).Count() > 2;
 }

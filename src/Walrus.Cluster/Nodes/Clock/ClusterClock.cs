@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Provides the cluster time: the latest time that a majority of the nodes' clocks have reached. Retention uses it for segments that exist
-/// only in the object store, so that one node's wrong clock cannot expire them early. Requires format level 2.
+/// only in the object store, so that one node's wrong clock cannot expire them early.
 /// </summary>
 internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func<bool> doubtsClock, TimeProvider time) : IPeerRequestHandler
 {
@@ -15,7 +15,7 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     private static readonly MessageKind Kind = new(2);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>From format level 5, the payload that requests a node's time even if the node doubts it.</summary>
+    /// <summary>The payload that requests a node's time even if the node doubts it.</summary>
     private static readonly byte[] IncludesDoubted = [1];
 
     /// <summary>
@@ -64,7 +64,7 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     /// <summary>Returns how far the clock of each node that responds is ahead of this node's, to within half a second.</summary>
     public async Task<(NodeId Node, TimeSpan Ahead)[]> MeasureAsync(CancellationToken cancellationToken)
     {
-        NodeId[] nodes = view.State.Level < FormatLevel.Two ? [] : [.. NodesOf(view.State).Where(view.IsLive)];
+        NodeId[] nodes = [.. NodesOf(view.State).Where(view.IsLive)];
         TimeSpan?[] offsets = await Task.WhenAll(nodes.Select(node => MeasureAsync(node, cancellationToken)));
         return [.. nodes.Zip(offsets).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!.Value))];
     }
@@ -111,7 +111,7 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
 
         long began = time.GetTimestamp();
         long sentAt = time.GetUtcNow().ToUnixTimeMilliseconds();
-        long? clock = await AskAsync(node, view.State.Level >= FormatLevel.Five ? IncludesDoubted : PeerPayload.Empty, cancellationToken);
+        long? clock = await AskAsync(node, IncludesDoubted, cancellationToken);
         TimeSpan roundTrip = time.GetElapsedTime(began);
         return clock > 0 && roundTrip <= Timeout ? TimeSpan.FromMilliseconds(clock.Value - sentAt) - (roundTrip / 2) : null;
     }

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// An immutable snapshot of the health of all nodes. Failover, rollover, placement, Raft leadership and the status commands all read it.
-/// A reachable node that sends no reports, such as one of an older release, counts as healthy.
+/// A reachable node that has sent no report yet counts as healthy.
 /// </summary>
 public sealed record ClusterHealth
 {

@@ -15,7 +15,7 @@ internal sealed record HealthReport(
 {
     private const byte Version = 1;
 
-    /// <summary>The same fields, from a node that is stopping. Only builds that support format level 5 can read it.</summary>
+    /// <summary>The same fields, from a node that is stopping.</summary>
     private const byte StoppingVersion = 2;
 
     /// <summary>True during a graceful stop.</summary>

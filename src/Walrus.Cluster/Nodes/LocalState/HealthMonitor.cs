@@ -159,15 +159,10 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
 
     private void Send(HealthReport report, IEnumerable<NodeId> nodes)
     {
-        ReadOnlyMemory<byte> current = report.Encode();
-        ReadOnlyMemory<byte> older = report.IsStopping ? (report with { IsStopping = false }).Encode() : current;
+        PeerPayload payload = new(report.Encode());
         foreach (NodeId node in nodes)
         {
-            if (_network?.LevelOf(node) is { } level && level >= FormatLevel.Three)
-            {
-                PeerPayload payload = new(level >= FormatLevel.Five ? current : older);
-                _ = _network.Find(node)?.TrySend(ClusterChannels.Notices, Kind, payload);
-            }
+            _ = _network?.Find(node)?.TrySend(ClusterChannels.Notices, Kind, payload);
         }
     }
 

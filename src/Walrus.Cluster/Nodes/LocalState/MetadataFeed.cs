@@ -2,23 +2,30 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Publishes each metadata version that this node applies. Thread-safe.</summary>
+/// <summary>
+/// Publishes each metadata version that this node applies, from <see cref="FormatLevel.Baseline"/> on. An upgraded cluster replays its
+/// older levels at every start until its next snapshot. Thread-safe.
+/// </summary>
 public sealed class MetadataFeed : IMetadataListener
 {
     private readonly ChangeSignal _changed = new();
     private readonly ChangeSignal _settingsChanged = new();
     private ClusterMetadata _state = ClusterMetadata.Empty;
+    private ClusterMetadata _replayed = ClusterMetadata.Empty;
 
     /// <summary>Called with a segment's former leader, before <see cref="State"/> shows the failover. It must not block.</summary>
     internal Action<NodeIncarnation>? FailedOver { get; set; }
 
-    /// <summary>The latest locally applied metadata.</summary>
+    /// <summary>The latest locally applied metadata. It is empty while that is below the baseline level.</summary>
     public ClusterMetadata State => Volatile.Read(ref _state);
+
+    /// <summary>The latest locally applied metadata of any level. Only for finding the peers, and for raising the level.</summary>
+    public ClusterMetadata Replayed => Volatile.Read(ref _replayed);
 
     /// <inheritdoc/>
     public void Applied(ClusterMetadata before, ClusterMetadata after, ImmutableArray<MetadataEvent> events)
     {
-        foreach (MetadataEvent change in events)
+        foreach (MetadataEvent change in BaselineMigration.IsDue(after) ? [] : events)
         {
             // A leader that remains a replica was reachable. Its failover may only have replaced lost followers.
             if (change is SegmentSealed { IsClean: false, Segment.Leader: var leader } failover
@@ -56,7 +63,15 @@ public sealed class MetadataFeed : IMetadataListener
 
     private void Publish(ClusterMetadata state)
     {
+        if (BaselineMigration.IsDue(state))
+        {
+            Volatile.Write(ref _replayed, state);
+            return;
+        }
+
+        // Whoever sees the baseline in Replayed must see it in State too.
         ClusterMetadata before = Interlocked.Exchange(ref _state, state);
+        Volatile.Write(ref _replayed, state);
         _changed.Raise();
         if (!HaveSameSettings(before, state))
         {

@@ -17,9 +17,6 @@ internal interface INodeRpcClient
     /// Waits until the connection to a node for the given lane (traffic class) is open. For an unknown node, waits until cancelled.
     /// </summary>
     Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken);
-
-    /// <summary>The newest format level that a node's release supports. Level 0 if that is unknown.</summary>
-    FormatLevel LevelOf(NodeId node) => FormatLevel.First;
 }
 
 /// <summary>The status of a request to another node.</summary>

@@ -36,7 +36,4 @@ internal sealed class PeerRpcClient : INodeRpcClient
         Volatile.Read(ref _network)?.Find(node) is { } link
             ? link.WaitConnectedAsync(lane, cancellationToken)
             : new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously).Task.WaitAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public FormatLevel LevelOf(NodeId node) => Volatile.Read(ref _network)?.LevelOf(node) ?? FormatLevel.First;
 }

@@ -143,14 +143,13 @@ internal sealed class HighWatermarks : IWatermarkSink
         lock (_gate)
         {
             (ClusterMetadata before, ClusterMetadata state) = (_state, _view.State);
-            bool isSameLevel = before.Level == state.Level;
             foreach ((TopicId topic, HashSet<PartitionId> partitions) in _byTopic)
             {
-                bool isUnchanged = isSameLevel && ReferenceEquals(before.FindTopic(topic), state.FindTopic(topic));
+                bool isUnchanged = ReferenceEquals(before.FindTopic(topic), state.FindTopic(topic));
                 foreach (PartitionId id in isUnchanged ? [] : partitions)
                 {
                     Entry entry = _entries[id];
-                    if ((!isSameLevel || !ReferenceEquals(entry.Metadata, state.FindPartition(id))) && Track(entry, state) is { } segment)
+                    if (!ReferenceEquals(entry.Metadata, state.FindPartition(id)) && Track(entry, state) is { } segment)
                     {
                         opened.Add(segment);
                     }
@@ -182,13 +181,13 @@ internal sealed class HighWatermarks : IWatermarkSink
         SegmentId segment = new(entry.Id, last.Number);
         bool isNew = before?.Number != last.Number;
         entry.HighWatermark = Offset.Max(isNew ? last.Base : entry.HighWatermark, metadata.Start);
-        if (isNew || before!.Leader != last.Leader || state.Level != _state.Level)
+        if (isNew || before!.Leader != last.Leader)
         {
             entry.Poll?.Dispose();
             WatchPurpose purpose = last.Replicas.Contains(_view.Own.Node) ? WatchPurpose.Follower : WatchPurpose.NoReplica;
             entry.Poll = last.Leader.Node == _view.Own.Node
                 ? null
-                : _remote.Watch(last.Leader.Node, purpose, new SegmentWatermark(segment, entry.HighWatermark), state.Level);
+                : _remote.Watch(last.Leader.Node, purpose, new SegmentWatermark(segment, entry.HighWatermark));
         }
 
         return isNew ? segment : null;

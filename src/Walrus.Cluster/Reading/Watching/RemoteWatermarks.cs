@@ -29,14 +29,14 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
     /// <summary>
     /// Polls a segment's leader and reports each high watermark above <paramref name="known"/>, until the result is disposed.
     /// </summary>
-    public IDisposable Watch(NodeId leader, WatchPurpose purpose, SegmentWatermark known, FormatLevel level)
+    public IDisposable Watch(NodeId leader, WatchPurpose purpose, SegmentWatermark known)
     {
         if (!_polls.TryGetValue((leader, purpose), out LeaderPoll? poll))
         {
             _polls[(leader, purpose)] = poll = new LeaderPoll(leader, purpose, peers, sink, time);
         }
 
-        if (level >= FormatLevel.Two && poll.TryAdd(known))
+        if (poll.TryAdd(known))
         {
             return new Registration(() => poll.Remove(known.Segment));
         }
@@ -46,9 +46,7 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
         return single;
     }
 
-    /// <summary>
-    /// Polls a single segment's high watermark. Used for older Walrus versions, which cannot poll many segments in one request.
-    /// </summary>
+    /// <summary>Polls the high watermark of a segment that does not fit into the list of its leader's poll.</summary>
     private async Task PollSingleAsync(NodeId leader, WatchPurpose purpose, SegmentWatermark known, Registration registration)
     {
         (SegmentId segment, Offset seen) = known;

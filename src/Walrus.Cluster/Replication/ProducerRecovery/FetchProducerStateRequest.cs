@@ -8,19 +8,14 @@ namespace Walrus.Cluster;
 /// </summary>
 internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Offset End)
 {
-    private const byte First = 1;
-    private const byte Second = 2;
-    private const byte Third = 3;
+    private const byte Version = 3;
     private const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long); // Version, segment, end.
-
-    /// <summary>The format level, which selects the encoding version of the request and its response.</summary>
-    public FormatLevel Level { get; init; }
 
     public byte[] Encode()
     {
         byte[] bytes = new byte[Bytes];
         SpanWriter writer = new(bytes);
-        writer.Byte(Level == FormatLevel.First ? First : Level < FormatLevel.Four ? Second : Third);
+        writer.Byte(Version);
         writer.Segment(Segment);
         writer.Int64(End.Value);
         return bytes;
@@ -30,9 +25,8 @@ internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Off
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out FetchProducerStateRequest ask)
     {
         SpanReader reader = new(bytes);
-        byte version = reader.Byte(Third);
-        FormatLevel level = version == Third ? FormatLevel.Four : new FormatLevel(version - First);
-        ask = new FetchProducerStateRequest(reader.Segment(), reader.Offset()) { Level = level };
-        return version >= First && reader.IsComplete;
+        reader.Require(Version);
+        ask = new FetchProducerStateRequest(reader.Segment(), reader.Offset());
+        return reader.IsComplete;
     }
 }

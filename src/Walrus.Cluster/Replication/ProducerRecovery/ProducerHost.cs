@@ -227,10 +227,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         table.RemoveIdle(leader.Lease.Base, ProducerClock.ElapsedOf(_time), Budget.Retention);
 
-        // The producer state at offset 0 is empty and needs no snapshot. Below format level 2 it is stored anyway, because a later leader
-        // may still require one.
-        bool isKept = (leader.Lease.Base == Offset.Zero && state.Level >= FormatLevel.Two)
-            || await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), timeout, stop);
+        // The producer state at offset 0 is empty and needs no snapshot.
+        bool isKept = leader.Lease.Base == Offset.Zero
+            || await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, ProducerClock.Now(_time)), timeout, stop);
         if (!isKept || await MarkAsync(leader, stop) is not { IsSuccess: true })
         {
             return false;
@@ -257,7 +256,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private async Task<ProducerTable?> RecoverStateAsync(
         ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
     {
-        FetchProducerStateRequest ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
+        FetchProducerStateRequest ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value);
         ProducerTable table = new();
 
         // An empty segment has no batches, and possibly no replica.

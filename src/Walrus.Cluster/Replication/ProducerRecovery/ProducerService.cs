@@ -27,7 +27,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         {
             if (request.Kind == Ask && FetchProducerStateRequest.TryDecode(payload.Span, out FetchProducerStateRequest ask))
             {
-                return PeerReply.Answer((await AnswerAsync(ask, cancellationToken)).Encode(ask.Level, ProducerClock.Now(time)));
+                return PeerReply.Answer((await AnswerAsync(ask, cancellationToken)).Encode(ProducerClock.Now(time)));
             }
 
             if (request.Kind == Keep && StoreProducerStateRequest.TryDecode(payload.Span, out StoreProducerStateRequest keep))

@@ -26,8 +26,7 @@ internal readonly record struct ProducerStateResponse(ProducerStateCoverage Know
 {
     private const byte Version = 1;
 
-    public byte[] Encode(FormatLevel level, ProducerClock now) =>
-        [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, level, now)];
+    public byte[] Encode(ProducerClock now) => [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, now)];
 
     /// <summary>Returns false if the response is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, TimeSpan now, out ProducerStateResponse response)

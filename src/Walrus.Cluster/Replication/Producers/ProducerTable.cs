@@ -10,10 +10,7 @@ internal sealed partial class ProducerTable
     /// <summary>Maximum producers tracked per partition, at 300 to 600 bytes each. Further producers are rejected.</summary>
     public const int ProducersPerPartitionMax = 100_000;
 
-    /// <summary>
-    /// How many producers a partition remembers however long they have been idle. At format level 0, a new segment also inherits the state
-    /// of only this many producers.
-    /// </summary>
+    /// <summary>How many producers a partition remembers however long they have been idle.</summary>
     public const int ProducersKeptSilentMax = 1_024;
 
     // Evicting two idle producers per new producer shrinks the table gradually, without latency spikes.

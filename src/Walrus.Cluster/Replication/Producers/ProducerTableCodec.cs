@@ -20,22 +20,12 @@ internal static class ProducerTableCodec
     /// <summary>The encoding version from format level 4, which adds the bounds of the last batches to the transaction state.</summary>
     private const byte BatchesVersion = 4;
 
-    /// <summary>
-    /// Encodes a table deterministically for a format level, in at most <see cref="StateBytesMax"/> bytes.
-    /// </summary>
-    public static byte[] Encode(ProducerTable table, FormatLevel level, ProducerClock now)
+    /// <summary>Encodes a table deterministically, in at most <see cref="StateBytesMax"/> bytes.</summary>
+    public static byte[] Encode(ProducerTable table, ProducerClock now)
     {
-        if (level == FormatLevel.First)
-        {
-            return FirstProducerTableCodec.Encode(table, now);
-        }
-
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        byte version = level >= FormatLevel.Four ? BatchesVersion
-            : table.All.Any(static pair => pair.Value.Transactions is not null) ? TransactionsVersion
-            : Version;
-        writer.Byte(version);
+        writer.Byte(BatchesVersion);
         writer.Number(table.Count);
         long before = 0;
         foreach ((ProducerId id, ProducerRecord record) in table.All)
@@ -55,18 +45,11 @@ internal static class ProducerTableCodec
                 end = run.End;
             }
 
-            if (version >= TransactionsVersion)
-            {
-                // Offsets are stored plus one, so that 0 means none.
-                writer.Number(record.Transactions?.LastMarker?.Next.Value ?? 0);
-                writer.Number(record.Transactions?.LastMarker is null ? 0 : record.Transactions.EndedNumber);
-                writer.Number(record.Transactions?.OpenFrom?.Next.Value ?? 0);
-            }
-
-            if (version == BatchesVersion)
-            {
-                WriteBatches(writer, record);
-            }
+            // Offsets are stored plus one, so that 0 means none.
+            writer.Number(record.Transactions?.LastMarker?.Next.Value ?? 0);
+            writer.Number(record.Transactions?.LastMarker is null ? 0 : record.Transactions.EndedNumber);
+            writer.Number(record.Transactions?.OpenFrom?.Next.Value ?? 0);
+            WriteBatches(writer, record);
         }
 
         return into.WrittenSpan.ToArray();

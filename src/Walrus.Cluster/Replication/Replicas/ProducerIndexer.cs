@@ -75,8 +75,8 @@ internal sealed class ProducerIndexer(
 
     private async Task<ProducerCheckpoint?> TryCreateAsync(LocalReplica copy, CancellationToken cancellationToken)
     {
-        FormatLevel level = catalog.Metadata.Level;
-        if (level < FormatLevel.Six || copy is not { Log: { } log, IsGone: false, Damage: null, HasForgottenProducers: false })
+        if (catalog.Metadata.Level < FormatLevel.Six
+            || copy is not { Log: { } log, IsGone: false, Damage: null, HasForgottenProducers: false })
         {
             return null;
         }
@@ -91,7 +91,7 @@ internal sealed class ProducerIndexer(
         {
             ProducerTable table = new();
             copy.Producers?.AddTo(table, end);
-            checkpoint = new ProducerCheckpoint(copy.Id, end, ProducerTableCodec.Encode(table, level, ProducerClock.Now(options.Time)));
+            checkpoint = new ProducerCheckpoint(copy.Id, end, ProducerTableCodec.Encode(table, ProducerClock.Now(options.Time)));
             schedule.Saved(bytes, checkpoint.Table.Length, isAtEnd);
         }
 

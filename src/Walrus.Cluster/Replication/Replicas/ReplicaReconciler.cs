@@ -175,8 +175,7 @@ internal sealed class ReplicaReconciler(
         bool isHeld = segment.Replicas.Contains(catalog.Own.Node);
         if (segment.SealedEnd is { } end)
         {
-            // An empty segment needs no replica, except below format level 2, where a peer may query the replica to recover producer state.
-            bool isEmpty = end == segment.Base && (!segment.IsSequenced || state.Level >= FormatLevel.Two);
+            bool isEmpty = end == segment.Base;
             LearnSeal(running, id, end, isHeld,
                 isEmpty ? "the segment is sealed and empty" : segment.IsRemote ? "the segment is in the object store" : null);
         }

@@ -101,7 +101,7 @@ public sealed partial class SegmentHost
         // loss. After a disk replacement, even an only replica is reported as possibly truncated.
         SealStatus status = !copy.IsDoubted ? SealStatus.Sealed
             : _options.ReplacesStore || _catalog.FindSegment(copy.Id)?.Replicas.Count != 1 ? SealStatus.MaybeTruncated
-            : _catalog.Metadata.Level == FormatLevel.First ? SealStatus.Sealed : SealStatus.SealedAsLeft;
+            : SealStatus.SealedAsLeft;
         return new SealResponse(status, log.End, epoch);
     }
 

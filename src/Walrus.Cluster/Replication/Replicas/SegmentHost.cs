@@ -118,11 +118,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             OnMoved = segment => _observers?.Invoke(segment),
             OnUnreadable = _sealed.MarkDamaged,
             Invariants = _invariants,
-
-            // Below format level 2, followers do not report which segments their readers wait for, so high watermark updates are never
-            // delayed.
-            MayDeferWatermark = (follower, segment) =>
-                _catalog.Metadata.Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
+            MayDeferWatermark = (follower, segment) => _isWatched?.Invoke(follower, segment) == false,
         };
         SegmentWork work = new(_options.Time, _log, stop);
         ReplicaTable copies = new(context, work, stop);

@@ -118,9 +118,9 @@ internal sealed class AppendService(
         return PeerReply.Reject(Malformed, "The append request is malformed.");
     }
 
-    private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) =>
+    private static PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) =>
         PeerReply.Answer(AppendResponseCodec.Encode(new ForwardedAppendResponse(
-            outcome.Status == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Status,
+            outcome.Status,
             outcome.Number > 0 ? new Offset(outcome.Number) : outcome.Offset,
             last?.Number ?? default,
             last?.Epoch ?? default,

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Encodes a forwarded batch: append header, ack policy, flags and batch (docs/internals/formats/producers.md). Requires format level 1.
+/// Encodes a forwarded batch: append header, ack policy, flags and batch (docs/internals/formats/producers.md).
 /// </summary>
 internal static class BatchRequestCodec
 {
@@ -13,23 +13,21 @@ internal static class BatchRequestCodec
     private const byte TakesUnknownFlag = 1;
 
     /// <summary>
-    /// Set if the batch's base offset field carries <see cref="ReadyBatch.Gap"/>, the number of offsets to skip before the batch. Requires
-    /// format level 2.
+    /// Set if the batch's base offset field carries <see cref="ReadyBatch.Gap"/>, the number of offsets to skip before the batch.
     /// </summary>
     private const byte GapFlag = 2;
 
     /// <summary>
-    /// Set if the batch's base offset field carries the transaction number (<see cref="BatchAppend.Transaction"/>). Requires format level
-    /// 2.
+    /// Set if the batch's base offset field carries the transaction number (<see cref="BatchAppend.Transaction"/>).
     /// </summary>
     private const byte TransactionFlag = 4;
 
-    /// <summary>Set if <see cref="ReadyBatch.ExpectedEnd"/> precedes the batch. Requires format level 3.</summary>
+    /// <summary>Set if <see cref="ReadyBatch.ExpectedEnd"/> precedes the batch.</summary>
     private const byte ExpectedEndFlag = 8;
 
     private const byte MirroredFlag = 16;
 
-    /// <summary>Set for <see cref="BatchAppend.IsFromKafka"/> if the leader's release supports format level 4.</summary>
+    /// <summary>Set for <see cref="BatchAppend.IsFromKafka"/>.</summary>
     private const byte KafkaFlag = 32;
 
     /// <summary>Bytes before a batch that has no expected log end.</summary>
@@ -37,12 +35,12 @@ internal static class BatchRequestCodec
 
     public static int HeadBytesOf(in BatchAppend append) => HeadBytes + (append.Batch.ExpectedEnd is null ? 0 : sizeof(long));
 
-    public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append, FormatLevel leaderLevel)
+    public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append)
     {
         AppendRequestCodec.Write(into, header);
         into[AcksAt] = (byte)append.Acks;
         into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0)
-            | (append.IsFromKafka && leaderLevel >= FormatLevel.Four ? KafkaFlag : 0)
+            | (append.IsFromKafka ? KafkaFlag : 0)
             | (append.Transaction > 0 ? TransactionFlag : append.Batch.Gap > 0 ? GapFlag : 0));
         if (append.Batch.ExpectedEnd is { } end)
         {
@@ -72,7 +70,7 @@ internal static class BatchRequestCodec
         {
             Transaction = (bytes[FlagsAt] & TransactionFlag) != 0 ? field : 0,
             TakesUnknownProducers = (bytes[FlagsAt] & TakesUnknownFlag) != 0,
-            IsFromKafka = (bytes[FlagsAt] & (KafkaFlag | TakesUnknownFlag)) != 0, // Older releases set only the second flag.
+            IsFromKafka = (bytes[FlagsAt] & (KafkaFlag | TakesUnknownFlag)) != 0, // Release 0.3 may set only the second flag.
             IsMirrored = (bytes[FlagsAt] & MirroredFlag) != 0,
         };
         return true;

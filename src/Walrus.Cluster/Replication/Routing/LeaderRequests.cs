@@ -54,7 +54,7 @@ internal sealed class LeaderRequests(INodeRpcClient calls, FailoverTokens failov
         CancellationToken failedOver = failovers.For(append.Partition, open);
         try
         {
-            PeerPayload request = append.RequestFor(open.Number, run, calls.LevelOf(open.Leader.Node));
+            PeerPayload request = append.RequestFor(open.Number, run);
             return await calls.AskAsync(open.Leader.Node, ClusterChannels.Appends, append.Kind, request, timeout, failedOver);
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)

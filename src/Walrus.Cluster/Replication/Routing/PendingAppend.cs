@@ -16,6 +16,6 @@ internal sealed class PendingAppend : PendingCall
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) =>
         appender.AppendAsync(Partition, new ReadOnlySequence<byte>(Values));
 
-    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header, FormatLevel leaderLevel) =>
+    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) =>
         AppendRequestCodec.Write(into, header);
 }

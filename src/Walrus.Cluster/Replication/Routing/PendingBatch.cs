@@ -45,6 +45,6 @@ internal sealed class PendingBatch : PendingCall
 
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, Append);
 
-    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header, FormatLevel leaderLevel) =>
-        BatchRequestCodec.Write(into, header, Append, leaderLevel);
+    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) =>
+        BatchRequestCodec.Write(into, header, Append);
 }

@@ -64,9 +64,9 @@ internal abstract class PendingCall : RoutedCall
     /// Encodes the request that forwards this append to a segment's leader. <paramref name="run"/> identifies the pipeline of ordered
     /// appends that it belongs to. The result is valid until the next call.
     /// </summary>
-    public PeerPayload RequestFor(SegmentNumber segment, long run, FormatLevel leaderLevel)
+    public PeerPayload RequestFor(SegmentNumber segment, long run)
     {
-        WriteHead(_request.AsSpan(0, _headBytes), new AppendRequestHeader(Partition, segment, run), leaderLevel);
+        WriteHead(_request.AsSpan(0, _headBytes), new AppendRequestHeader(Partition, segment, run));
         return new PeerPayload(_request.AsMemory(0, _length));
     }
 
@@ -108,6 +108,6 @@ internal abstract class PendingCall : RoutedCall
         _end.SetResult(end);
     }
 
-    /// <summary>Encodes the request header for a leader whose release supports <paramref name="leaderLevel"/>.</summary>
-    protected abstract void WriteHead(Span<byte> into, in AppendRequestHeader header, FormatLevel leaderLevel);
+    /// <summary>Encodes the request header.</summary>
+    protected abstract void WriteHead(Span<byte> into, in AppendRequestHeader header);
 }

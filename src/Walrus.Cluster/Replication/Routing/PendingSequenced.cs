@@ -25,6 +25,6 @@ internal sealed class PendingSequenced : PendingCall
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) =>
         appender.AppendAsync(Partition, new SequencedEntries(_stamp, _lengths, Values));
 
-    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header, FormatLevel leaderLevel) =>
+    protected override void WriteHead(Span<byte> into, in AppendRequestHeader header) =>
         SequencedRequestCodec.Write(into, header, _stamp, _lengths);
 }

@@ -33,7 +33,7 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
     {
         if (run == 0)
         {
-            return; // Pipeline ID 0 means no pipeline. Idempotent batches use it, and so do all batches from older Walrus versions.
+            return; // Pipeline ID 0 means no pipeline. Idempotent batches use it.
         }
 
         // Keep the entry with the higher pipeline ID, because a rejection in an older pipeline can arrive late. A sender's IDs increase

@@ -69,24 +69,6 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
     }
 
     /// <summary>
-    /// Returns a sealed replica's size and last timestamp, or null if it is incomplete or unreadable. Only nodes that run an older Walrus
-    /// version request this.
-    /// </summary>
-    public SegmentSize? Measure(in SizeRequest request)
-    {
-        if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd || request.SealedEnd <= extent.Base)
-        {
-            return null;
-        }
-
-        using SegmentChunk last = Read(new ReadRequest(request.Segment, new Offset(request.SealedEnd.Value - 1), request.SealedEnd, 1));
-        return RecordBatches.TryRead(last.Batches.Span, Offset.Zero, request.SealedEnd, out IReadOnlyList<Entry> entries, out _)
-            && entries.Count > 0
-            ? new SegmentSize(replicas.BytesOf(request.Segment), entries[^1].Timestamp)
-            : null;
-    }
-
-    /// <summary>
     /// Returns the replica's size and how long its records have been stored, for retention. Returns null if the replica is unavailable.
     /// </summary>
     public ReplicaAges? AgesOf(in AgesRequest request)

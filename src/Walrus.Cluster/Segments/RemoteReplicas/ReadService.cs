@@ -31,8 +31,6 @@ internal sealed class ReadService(LocalReplicaReader copies, WatchService watche
                 PeerReply.Answer(ReplicaAges.Encode(copies.AgesOf(ages))),
             SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time =>
                 PeerReply.Answer(TimeResponse.Encode(await copies.FindTimeAsync(time, cancellationToken))),
-            SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size =>
-                PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
             SegmentMessages.Report when payload.IsEmpty => PeerReply.Answer(copies.Report().Encode()),
             SegmentMessages.Report when payload.Span is [ReplicaRepairReport.WithLagging] =>
                 PeerReply.Answer(copies.ReportWithLagging().Encode()),

@@ -22,8 +22,6 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
                     SealResponseCodec.Encode(await SealAsync(seal, cancellationToken)),
                 SegmentMessages.Complete when CompleteHeader.TryDecode(payload.Span) is { } complete =>
                     SealResponseCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
-                SegmentMessages.Stand when ConfirmLeaderRequest.TryDecode(payload.Span) is { } stand =>
-                    ConfirmLeaderRequest.EncodeAnswer(AcceptsLeader(stand)),
                 SegmentMessages.Status when StatusRequest.TryDecode(payload.Span) is { } entries =>
                     StatusRequest.EncodeResponse(Array.ConvertAll(entries, StatusOf)),
                 SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content =>

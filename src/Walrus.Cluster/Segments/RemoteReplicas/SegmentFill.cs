@@ -50,7 +50,7 @@ internal sealed class SegmentFill(
 
             using SegmentChunk? piece = await peers.ReadAsync(
                 source,
-                new ReadRequest(segment, end, sealedEnd, ChunkBytesMax) { AreStored = view.State.Level > FormatLevel.First },
+                new ReadRequest(segment, end, sealedEnd, ChunkBytesMax) { AreStored = true },
                 cancellationToken);
             if (piece is not { Header.Status: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
             {

@@ -76,7 +76,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         Register(services, ClusterChannels.Reading, _reads,
             SegmentMessages.Read,
             SegmentMessages.Wait,
-            SegmentMessages.Size,
             SegmentMessages.Report,
             SegmentMessages.Ages,
             SegmentMessages.Time,
@@ -85,7 +84,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             SegmentMessages.Seal,
             SegmentMessages.Complete,
             SegmentMessages.Copy,
-            SegmentMessages.Stand,
             SegmentMessages.Content,
             SegmentMessages.Status);
     }
@@ -103,7 +101,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             node,
             ClusterChannels.Reading,
             SegmentMessages.Report,
-            _calls.LevelOf(node) >= FormatLevel.Five ? new[] { ReplicaRepairReport.WithLagging } : [],
+            new[] { ReplicaRepairReport.WithLagging },
             RepairReportPatience,
             ReplicaRepairReport.TryDecode,
             cancellationToken);
@@ -151,17 +149,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return _seals.EndsOf(segment);
         }
 
-        if (IsBatched(node))
-        {
-            return (await _statuses.QueryAsync(node, new ConfirmLeaderRequest(segment, default)).WaitAsync(cancellationToken))?.Ends;
-        }
-
-        // Below format level 2 there is no status request, so read beyond the log end, which returns only the replica's offsets. That level
-        // has no transactions, so the last stable offset equals the high watermark.
-        ReadRequest beyond = new(segment, new Offset(Offset.NumberMax), null, 1);
-        using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
-        return chunk?.Header is { Status: ReplicaReadStatus.AtEnd } header
-            ? new ReplicaEnds(header.Committed, header.End, header.Committed) : null;
+        return (await _statuses.QueryAsync(node, new ConfirmLeaderRequest(segment, default)).WaitAsync(cancellationToken))?.Ends;
     }
 
     /// <inheritdoc/>
@@ -193,15 +181,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     async ValueTask<bool?> ISegmentPeers.ConfirmLeaderAsync(
         NodeId node, ConfirmLeaderRequest request, CancellationToken cancellationToken) =>
         node == _own ? _seals.AcceptsLeader(request)
-        : IsBatched(node) ? (await _statuses.QueryAsync(node, request).WaitAsync(cancellationToken))?.AcceptsLeader
-        : await AskAsync(
-            node,
-            ClusterChannels.Sealing,
-            SegmentMessages.Stand,
-            request.Encode(),
-            ClusterTimeouts.SegmentReadPatience,
-            ConfirmLeaderRequest.TryDecodeAnswer,
-            cancellationToken);
+        : (await _statuses.QueryAsync(node, request).WaitAsync(cancellationToken))?.AcceptsLeader;
 
     /// <inheritdoc/>
     ValueTask<ReplicaStats?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) =>
@@ -277,8 +257,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return null; // The storage error was logged where it occurred.
         }
     }
-
-    private bool IsBatched(NodeId node) => node != _own && _view.State.Level >= FormatLevel.Two;
 
     private ValueTask<ReplicaStatus[]?> SendStatusRequestAsync(NodeId node, ConfirmLeaderRequest[] entries) => AskAsync(
         node,

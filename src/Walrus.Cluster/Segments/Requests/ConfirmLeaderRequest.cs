@@ -10,8 +10,4 @@ internal readonly record struct ConfirmLeaderRequest(SegmentId Segment, SegmentE
 
     public static ConfirmLeaderRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
         SegmentWire.Read(bytes, 0, static (ref reader, _) => new ConfirmLeaderRequest(reader.Segment(), new SegmentEpoch(reader.Number())));
-
-    public static byte[] EncodeAnswer(bool standsBy) => SegmentWire.Answer(standsBy ? (byte)1 : (byte)0);
-
-    public static bool? TryDecodeAnswer(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 1, static (ref _, code) => code == 1);
 }

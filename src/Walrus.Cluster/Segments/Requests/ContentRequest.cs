@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Requests a replica's size, record count and arrival times. Requires format level 1.</summary>
+/// <summary>Requests a replica's size, record count and arrival times.</summary>
 internal readonly record struct ContentRequest(SegmentId Segment)
 {
     private const byte HasCopy = 1;

@@ -137,8 +137,7 @@ public enum SealStatus
     NotSealing = 3,
 
     /// <summary>
-    /// The segment's only replica is fenced, and may have lost unflushed records in a crash, which its fsync policy accepts. At format
-    /// level 0, <see cref="Sealed"/> is reported instead.
+    /// The segment's only replica is fenced, and may have lost unflushed records in a crash, which its fsync policy accepts.
     /// </summary>
     SealedAsLeft = 4,
 }

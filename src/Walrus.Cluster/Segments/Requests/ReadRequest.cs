@@ -16,7 +16,7 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
         sizeof(long) + // until
         sizeof(int); // bytes
 
-    /// <summary>Returns batches as stored, without decompressing them. Requires format level 1.</summary>
+    /// <summary>Returns batches as stored, without decompressing them.</summary>
     public bool AreStored { get; init; }
 
     public byte[] Encode()

@@ -19,7 +19,7 @@ public sealed record ReplicaRepairReport(
     /// </summary>
     public const int SegmentsMax = 65_536;
 
-    /// <summary>The payload of a request that also asks for <see cref="Lagging"/>. Builds below format level 5 reject it.</summary>
+    /// <summary>The payload of a request that also asks for <see cref="Lagging"/>.</summary>
     internal const byte WithLagging = 1;
 
     private const int HeadBytes =

@@ -11,13 +11,10 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="WaitRequest"/>.</summary>
     public const ushort Wait = 2;
 
-    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="SizeRequest"/>.</summary>
-    public const ushort Size = 3;
-
     /// <summary>On <see cref="ClusterChannels.Reading"/>: a request for a <see cref="ReplicaRepairReport"/>.</summary>
     public const ushort Report = 4;
 
-    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="AgesRequest"/>. Builds of format level 0 reject it.</summary>
+    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="AgesRequest"/>.</summary>
     public const ushort Ages = 5;
 
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="TimeRequest"/>.</summary>
@@ -34,9 +31,6 @@ internal static class SegmentMessages
 
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="CopyRequest"/>.</summary>
     public const ushort Copy = 3;
-
-    /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ConfirmLeaderRequest"/>.</summary>
-    public const ushort Stand = 4;
 
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ContentRequest"/>.</summary>
     public const ushort Content = 5;

@@ -8,7 +8,7 @@ internal readonly record struct ReplicaStatus(bool AcceptsLeader, ReplicaEnds? E
 /// <summary>A replica's high watermark, log end offset and last stable offset. See <see cref="ISegmentReplicas.FindStableEnd"/>.</summary>
 internal readonly record struct ReplicaEnds(Offset Committed, Offset LogEnd, Offset? Stable);
 
-/// <summary>Confirms the leaders and queries the end offsets of many segments in one request. Requires format level 2.</summary>
+/// <summary>Confirms the leaders and queries the end offsets of many segments in one request.</summary>
 internal static class StatusRequest
 {
     public const int EntriesMax = 4_096;

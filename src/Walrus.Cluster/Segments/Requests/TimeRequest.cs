@@ -2,7 +2,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Finds the first record with a timestamp of at least <paramref name="Time"/>. A sealed replica must be complete; an open one is searched
-/// up to the high watermark. Requires format level 1.
+/// up to the high watermark.
 /// </summary>
 internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Time, Offset? SealedEnd)
 {

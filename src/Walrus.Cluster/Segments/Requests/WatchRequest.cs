@@ -15,7 +15,7 @@ internal enum WatchPurpose : byte
     Follower = 1,
 }
 
-/// <summary>Long-polls a leader until any of the listed segments has a higher high watermark. Requires format level 2.</summary>
+/// <summary>Long-polls a leader until any of the listed segments has a higher high watermark.</summary>
 /// <param name="Purpose">Selects which of the requester's segment lists on the leader to use.</param>
 /// <param name="Version">Identifies the list's content. The requester increments it whenever it sends a new list.</param>
 /// <param name="Segments">The new list with the known high watermarks. Empty to reuse the list that the leader has.</param>

@@ -135,7 +135,7 @@ public sealed class GoldenTests
     [Fact]
     public void Snapshot_OfASmallCluster_IsTheDocumentedBytes()
     {
-        Scene scene = Scene.Of(2);
+        Scene scene = Scene.Of(2, level: 0);
         scene.Does(Create("logs", On(1, 2), On(2)) with { Configuration = Configuration });
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 300, On(2, 1)));
         scene.Does(new BeginSeal(Partition(1, 1), Segment(1), Epoch(1), Life(1)));
@@ -175,7 +175,7 @@ public sealed class GoldenTests
     [Fact]
     public void Result_OfALostSeal_IsTheDocumentedBytes()
     {
-        Scene scene = Scene.Of(2);
+        Scene scene = Scene.Of(2, level: 0);
         scene.Does(Create("logs", On(1, 2)));
         scene.Does(Complete(Partition(1), 1, 1, Life(1), 300, On(2, 1)));
         MetadataResult result = scene.Do(Complete(Partition(1), 1, 1, Life(1), 299, On(2, 1)));

@@ -7,7 +7,7 @@ public sealed class RevocationTests
     private static readonly ChangeAccess Revoke = new(0, [new RevokeUser("app")]);
 
     [Fact]
-    public void Revocation_BelowLevelTwo_IsNotProposed() => CommandLevels.Fit(Revoke, FormatLevel.One).ShouldBeNull();
+    public void Revocation_BelowLevelTwo_IsRejected() => Scene.Of(1, level: 1).Refuses(Revoke, MetadataError.UnknownCommand);
 
     [Fact]
     public void Snapshot_WithARevocation_EndsWithTheDocumentedBytes()

@@ -70,7 +70,7 @@ public sealed class SharedCursorTests
     /// <summary>The segment is noted before the trim moves the cursor, so neither its owners nor a backup find it behind a cut.</summary>
     [Fact]
     public void NextAsync_AfterATrimMovedTheCursorIntoANewerSegment_NeverGoesBack() =>
-        FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+        FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
         {
             cluster.Put(Logs, 1, 2);
             (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);

@@ -11,7 +11,7 @@ public sealed class CompactionOutputTests
     [Fact]
     public async Task Output_WhileARestartedNodeReplaysItsUnusedSlot_IsKept()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(level: 2);
+        await using HostCluster cluster = await HostCluster.StartAsync(level: 5);
         ClusterMetadata beforeThePass = await WriteOutputAsync(cluster);
         cluster.Scene.Does(CompactedScene.Finish(slot: 2, cleanEnd: 5));
         cluster.Publish();
@@ -26,7 +26,7 @@ public sealed class CompactionOutputTests
     [Fact]
     public async Task Output_OfAnAbortedPass_IsDeletedAndTheInputStays()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(level: 2);
+        await using HostCluster cluster = await HostCluster.StartAsync(level: 5);
         await WriteOutputAsync(cluster);
 
         cluster.Scene.Does(new AbortCompaction(Slot.Partition, Slot.Number));

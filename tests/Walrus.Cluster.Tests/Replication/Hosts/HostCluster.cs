@@ -36,7 +36,7 @@ internal sealed class HostCluster : IAsyncDisposable
     public HostNode this[int node] => _nodes[node];
 
     public static async Task<HostCluster> StartAsync(
-        int nodes = 3, FsyncSchedule? fsync = null, TimeSpan? appendWaitMax = null, int level = 0)
+        int nodes = 3, FsyncSchedule? fsync = null, TimeSpan? appendWaitMax = null, int level = 5)
     {
         HostCluster cluster = new() { Scene = Of(nodes, level), Fsync = fsync ?? FsyncSchedule.SyncEach, AppendWaitMax = appendWaitMax };
         for (int node = 1; node <= nodes; node++)

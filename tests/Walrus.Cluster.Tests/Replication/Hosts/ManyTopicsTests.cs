@@ -51,7 +51,7 @@ public sealed class ManyTopicsTests
     [Fact]
     public async Task HighWatermark_OnAFollower_ArrivesAtOnceIfWatched_AndElseWithTheNextMessageOrTick()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(level: 2);
+        await using HostCluster cluster = await HostCluster.StartAsync(level: 5);
         cluster[1].Host.SetWatchCheck(static (follower, _) => follower == Life(2).Node);
         SegmentId first = new(cluster.Create("first", 1, 2, 3), SegmentNumber.First);
         SegmentId second = new(cluster.Create("second", 1, 3), SegmentNumber.First);

@@ -46,7 +46,7 @@ public sealed class ProducerServiceTests
             // The question has begun, and the copy has been read: what goes on now adds what was found.
             kept += await service.KeepAsync(
                 new SegmentId(partition, Segment(2)),
-                ProducerTableCodec.Encode(known, FormatLevel.First, ProducerClock.Now(cluster.Time)),
+                ProducerTableCodec.Encode(known, ProducerClock.Now(cluster.Time)),
                 CancellationToken.None) ? 1 : 0;
         });
 
@@ -69,7 +69,7 @@ public sealed class ProducerServiceTests
         await using HostCluster cluster = await HostCluster.StartAsync(1);
         PartitionId partition = cluster.Create("orders", 1);
         ProducerTable crowd = ProducerTableTests.Crowd(ProducerTable.ProducersPerPartitionMax);
-        byte[] state = ProducerTableCodec.Encode(crowd, FormatLevel.Newest, ProducerClock.Now(cluster.Time));
+        byte[] state = ProducerTableCodec.Encode(crowd, ProducerClock.Now(cluster.Time));
         state.Length.ShouldBeGreaterThan(2 * ProducerSnapshotChunks.PieceBytes);
         ProducerStore store = new(cluster[1].Engine, cluster.Time);
         (await store.KeepAsync(partition, SegmentNumber.First, new byte[] { 1, 0, 0, 0, 0 }, CancellationToken.None)).ShouldBeTrue();
@@ -81,7 +81,7 @@ public sealed class ProducerServiceTests
 
         (SegmentNumber segment, ProducerTable table) = store.Find(partition).ShouldNotBeNull();
         segment.ShouldBe(Segment(2));
-        ProducerTableCodec.Encode(table, FormatLevel.Newest, ProducerClock.Now(cluster.Time)).ShouldBe(state);
+        ProducerTableCodec.Encode(table, ProducerClock.Now(cluster.Time)).ShouldBe(state);
     }
 
     /// <summary>

@@ -130,15 +130,13 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 3, "d")).ShouldBe(Stored(3));
     }
 
-    [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    public async Task Batch_InTheFirstSegment_NeedsASnapshotOnlyBeforeLevelTwo(int level, bool hasSnapshot)
+    [Fact]
+    public async Task Batch_InTheFirstSegment_NeedsNoSnapshot()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(level: level);
+        await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
-        Enumerable.Range(1, 3).Any(node => cluster[node].Engine.FindTopic(new TopicName("__prod.1.0")) is not null).ShouldBe(hasSnapshot);
+        Enumerable.Range(1, 3).Any(node => cluster[node].Engine.FindTopic(new TopicName("__prod.1.0")) is not null).ShouldBeFalse();
 
         cluster.Isolate(1);
         await FailOverAsync(cluster, partition, 1, On(2, 3), 2, 3);
@@ -333,7 +331,7 @@ public sealed class ProducerTests
     public async Task Batches_OfThousandsOfProducers_AreKnownToTheNextLeader()
     {
         const int producers = 3 * ProducerTable.ProducersKeptSilentMax;
-        await using HostCluster cluster = await HostCluster.StartAsync(4, level: 1);
+        await using HostCluster cluster = await HostCluster.StartAsync(4);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await ReadyAsync(cluster, 1, partition);
         Task<AppendOutcome>[] appends =
@@ -377,6 +375,8 @@ public sealed class ProducerTests
         PartitionId partition = cluster.Create("orders", 1);
         _ = cluster.Create("others", 1, 2, 3);
         (await ProduceAsync(cluster, 1, partition, 0, "a")).ShouldBe(Stored(0));
+        await RollAsync(cluster, partition, 1, On(1));
+        (await ProduceAsync(cluster, 1, partition, 1, "b")).ShouldBe(Stored(1));
         TopicName kept = new($"__prod.{partition.Topic}.{partition.Number}");
         cluster[1].Engine.FindTopic(kept).ShouldNotBeNull();
         cluster.Scene.Does(new DeleteTopic(partition.Topic));

@@ -169,8 +169,8 @@ public sealed class SealTests
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Publish();
         SealResponse answer = await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
-        answer.ShouldBe(
-            new SealResponse(SealStatus.Sealed, new Offset(5), Two), "nobody else could know better, and the schedule allows the loss");
+        SealResponse expected = new(SealStatus.SealedAsLeft, new Offset(5), Two);
+        answer.ShouldBe(expected, "nobody else could know better, and the schedule allows the loss");
     }
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class SealTests
     [Fact]
     public async Task Segment_ThatNeverHeldAnything_GoesOnInTheNextLife_AndIsDoubtedLikeAnyOther()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(1, FsyncSchedule.NoFsync, level: 1);
+        await using HostCluster cluster = await HostCluster.StartAsync(1, FsyncSchedule.NoFsync);
         PartitionId partition = cluster.Create("orders", 1);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.UntilAsync(() => cluster[1].Host.Open.Count == 1, "the log");

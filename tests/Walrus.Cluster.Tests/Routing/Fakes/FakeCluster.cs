@@ -13,7 +13,7 @@ internal sealed class FakeCluster : IAsyncDisposable
     private readonly Dictionary<SegmentId, int> _committed = [];
     private readonly Dictionary<NodeId, FakeNode> _nodes = [];
 
-    public FakeCluster(int nodes, int level = 0)
+    public FakeCluster(int nodes, int level = 5)
     {
         Scene = Scene.Of(nodes, level);
         for (int node = 1; node <= nodes; node++)
@@ -36,7 +36,7 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// A cluster with a topic of one partition led by node 1 (topic 1), and the topic of cursors (topic 2), one partition, led by
     /// <paramref name="owner"/>.
     /// </summary>
-    public static FakeCluster WithCursors(int nodes, int owner = 1, int level = 0)
+    public static FakeCluster WithCursors(int nodes, int owner = 1, int level = 5)
     {
         FakeCluster cluster = new(nodes, level);
         cluster.Create("logs", 1);

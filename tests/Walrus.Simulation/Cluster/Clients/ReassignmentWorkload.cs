@@ -35,7 +35,7 @@ internal sealed class ReassignmentWorkload(ClusterWorld world) : IWorkload
         {
             SimRandom random = world.Loop.Random;
             await Task.Delay(TimeSpan.FromMilliseconds(random.Between(50, 800)), world.Clock);
-            if (world.Any() is { View.State: var state } node && state.Level >= FormatLevel.Four
+            if (world.Any() is { View.State: var state } node
                 && state.Partitions().Where(static one => !one.Topic.IsInternal).ToImmutableArray() is [_, ..] partitions)
             {
                 (PartitionId id, TopicMetadata topic, PartitionMetadata partition) = random.Pick(partitions);

@@ -38,7 +38,7 @@ internal sealed class LeaderCheck(ClusterWorld world)
 
     public async Task RunAsync()
     {
-        if (Newest.Level < FormatLevel.Five || !IsHealthy)
+        if (!IsHealthy)
         {
             world.SkippedChecks.Add(StableLeadersStay);
             return;

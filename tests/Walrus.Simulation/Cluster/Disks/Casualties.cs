@@ -52,12 +52,10 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
 
     /// <summary>
     /// Whether other nodes have the node's segments. A segment has only one replica if the other nodes were unresponsive when it opened.
-    /// The first format version has no spares, so the end of a sealed segment with two replicas may also be on one disk, until repair adds
-    /// a third.
     /// </summary>
     private bool IsHeldByOthers(int node) => world.Oracle.Metadata.Newest.Partitions().All(item =>
         item.Partition.Segments.All(segment => !segment.Replicas.Contains(new NodeId(node))
-            || segment.Replicas.Count > (world.Plan.Level == FormatLevel.First && segment.Status != SegmentStatus.Open ? 2 : 1)));
+            || segment.Replicas.Count > 1));
 
     /// <summary>With a replication factor of 2, a failover can seal records that only one replica has (decision 0008).</summary>
     private bool MayHaveOnlyCompleteReplica(int node) => world.Plan.ReplicationFactor == 2 && (

@@ -31,8 +31,6 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
 
     private TopicMetadata? Topic => world.Oracle.Metadata.Newest.FindTopic(new TopicName(SimSource.Topic));
 
-    private bool CopiesAllState => world.Oracle.Metadata.Newest.Level >= FormatLevel.Four;
-
     public void Start() => _clients = Task.WhenAll(
         new[] { WriteSourceAsync(), MirrorAsync(), MirrorAsync(), WriteTargetAsync(), ForceAsync() }.Select(world.WatchAsync));
 
@@ -49,7 +47,7 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
             failure = await RetryAsync(async () => Judge(number, await _target.AskAsync(node => ReadAsync(node, number)))) ?? failure;
         }
 
-        failure ??= _isForced || !CopiesAllState ? null : await RetryAsync(JudgeQueueAsync);
+        failure ??= _isForced ? null : await RetryAsync(JudgeQueueAsync);
         Require(failure is null, "MirrorProgress", $"{failure}. {world.Describe()}");
     }
 
@@ -92,7 +90,7 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
         Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, millisecondsMax)), world.Clock);
 
     private MirrorContext NewProcess(bool isFaulty) => new(
-        new SimSource(world, _logs, _isCompacted, CopiesAllState), new SimTarget(world, isFaulty) { OnOffsets = CheckOffsets }, Patterns,
+        new SimSource(world, _logs, _isCompacted), new SimTarget(world, isFaulty) { OnOffsets = CheckOffsets }, Patterns,
         world.Clock, world.Note)
     {
         Interval = TimeSpan.FromMilliseconds(world.Loop.Random.Between(50, 400)),
@@ -103,7 +101,7 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
         for (int left = 200; left > 0 && !_isSourceStopped; left--)
         {
             world.Loop.Random.Pick(_logs).Advance(world.Loop.Random);
-            if (CopiesAllState && !_isCompacted && world.Loop.Random.Chance(50) && Topic is { } topic)
+            if (!_isCompacted && world.Loop.Random.Chance(50) && Topic is { } topic)
             {
                 _logs[0].Trim(_groupOffsets[0]);
                 world.Oracle.Retention.Override(topic.Name, RetentionBounds.Keep);

@@ -43,7 +43,7 @@ internal sealed class SimSourceLog(long start)
 }
 
 /// <summary>One mirror process's connection to a source with one topic, one group and possibly one queue.</summary>
-internal sealed class SimSource(ClusterWorld world, IReadOnlyList<SimSourceLog> logs, bool isCompacted, bool hasQueue) : IMirrorSource
+internal sealed class SimSource(ClusterWorld world, IReadOnlyList<SimSourceLog> logs, bool isCompacted) : IMirrorSource
 {
     public const string Topic = "mirrored";
     public const string Queue = "moving-queue";
@@ -71,7 +71,7 @@ internal sealed class SimSource(ClusterWorld world, IReadOnlyList<SimSourceLog> 
             Kind = ReaderKind.NativeGroup,
             Details = all.ToDictionary(static log => log.Key, static log => log.Value.QueueDetails),
         };
-        return Task.FromResult(new SourceReaders(hasQueue ? [group, queue] : [group]));
+        return Task.FromResult(new SourceReaders([group, queue]));
     }
 
     public void Assign(IReadOnlyList<(PartitionKey Partition, long Offset)> starts)

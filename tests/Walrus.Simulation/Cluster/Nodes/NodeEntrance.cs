@@ -11,6 +11,14 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
     {
         await ProposeAsync(Founding(setting.World.Plan));
         await ProposeAsync(Registration(node.Life, node.Engine.StoreId));
+        if (setting.IsOlderRelease)
+        {
+            await ProposeAsync(new ActivateNode(node.Life));
+            await (node.Number == 1 ? FoundAsync() : Task.CompletedTask);
+            return;
+        }
+
+        await node.Upgrade.RunAsync(CancellationToken.None);
         if (setting.StoreNumber > 0)
         {
             await node.Data.Segments.Settled; // The node must first know which replicas may be incomplete.
@@ -45,14 +53,21 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
 
     private async Task FoundAsync()
     {
-        while (node.View.State.Nodes.Values.Count(known => known.Status == NodeStatus.Alive) < setting.World.Plan.NodeCount)
+        while (node.Replayed.Nodes.Values.Count(known => known.Status == NodeStatus.Alive) < setting.World.Plan.NodeCount)
         {
-            await node.View.ChangedAsync(node.View.State, CancellationToken.None);
+            await (setting.IsOlderRelease
+                ? Task.Delay(TimeSpan.FromMilliseconds(20), node.Clock)
+                : node.View.ChangedAsync(node.View.State, CancellationToken.None));
         }
 
         foreach (CreateTopic topic in setting.World.Plan.Topics)
         {
             await ProposeAsync(topic);
+        }
+
+        if (setting.IsOlderRelease && UpgradePrelude.HistoryOf(setting.World.Plan) is { } history)
+        {
+            await ProposeAsync(history);
         }
     }
 

@@ -27,4 +27,7 @@ internal sealed record NodeSetting(ClusterWorld World, NodeIncarnation Life, Sim
 
     /// <summary>Draws a number from the seed's random stream.</summary>
     public int Draw() => World.Loop.Random.Below(int.MaxValue);
+
+    /// <summary>Whether the incarnation stands for the release of an older cluster, which founds it and does not raise its level.</summary>
+    public bool IsOlderRelease { get; init; }
 }

@@ -50,6 +50,10 @@ internal sealed class SimNode
         };
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), Clock);
         Proposer = setting.Mistake.Proposer(new RaftProposer(_raft, _feed), setting);
+        Upgrade = new BaselineUpgrade(_feed, Proposer, CatchUpAsync, logs.CreateLogger<BaselineUpgrade>())
+        {
+            NewSeed = () => new Guid(setting.World.Plan.Seed, (short)Number, 0, new byte[8]),
+        };
         PeerAddress own = SimNetwork.Address(Number);
         _data = new DataPlane(
             new NodeDependencies(Engine, "/data", _links, new Advertisement(own, own.Host, 9091), OptionsOf(setting.World), Clock, logs),
@@ -77,6 +81,11 @@ internal sealed class SimNode
     public ClusterView View { get; }
 
     public IMetadataProposer Proposer { get; }
+
+    public BaselineUpgrade Upgrade { get; }
+
+    /// <inheritdoc cref="MetadataFeed.Replayed"/>
+    public ClusterMetadata Replayed => _feed.Replayed;
 
     public DataPlane Data => _data;
 

@@ -19,7 +19,7 @@ internal sealed class BackoffConsumer(ClusterWorld world, TopicId topic)
 
     public async Task ReleaseSomeAsync()
     {
-        if (world.Oracle.Metadata.Newest.Level < FormatLevel.Five || world.Plan.HasWrongClocks)
+        if (world.Plan.HasWrongClocks)
         {
             return;
         }

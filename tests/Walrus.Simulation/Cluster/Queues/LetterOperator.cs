@@ -20,7 +20,7 @@ internal sealed class LetterOperator(ClusterWorld world, TopicName topic)
     /// <summary>Lists the open letters, and closes a few of them.</summary>
     public async Task RepairSomeAsync()
     {
-        if (await ListAsync() is not { } open || world.Oracle.Metadata.Newest.Level < FormatLevel.Five)
+        if (await ListAsync() is not { } open)
         {
             return;
         }

@@ -38,7 +38,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
         };
 
         // Half of the requests are those of the typed client.
-        bool isTyped = request.EntriesMax % 2 == 0 && world.Oracle.Metadata.Newest.Level >= FormatLevel.Five;
+        bool isTyped = request.EntriesMax % 2 == 0;
         QueueOracle.Moment asked = oracle.Now;
         using QueueRpcResponse received = await CallAsync(request with { IsolatesSuspects = isTyped });
         foreach (QueueDelivery delivery in received.Deliveries)

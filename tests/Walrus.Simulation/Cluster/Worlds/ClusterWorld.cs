@@ -22,6 +22,7 @@ internal sealed class ClusterWorld : IDisposable
     private readonly Supervisor _supervisor;
     private readonly Casualties _casualties;
     private int _schedulers;
+    private bool _isUpgraded;
     private bool _isOver;
 
     public ClusterWorld(ClusterPlan plan, Mistake mistake, bool isTraced)
@@ -180,6 +181,7 @@ internal sealed class ClusterWorld : IDisposable
             JournalFileBytes = Plan.Disks.JournalFileBytes,
             BootId = $"boot-{number}-{machine.PowerCuts}",
             Asks = Members.Asks(number),
+            IsOlderRelease = Plan.Level < FormatLevel.Baseline && !_isUpgraded,
         };
         Note($"node {number} starts incarnation {machine.Life}");
         _up.Add(
@@ -313,6 +315,13 @@ internal sealed class ClusterWorld : IDisposable
         foreach (int number in Nodes)
         {
             await StartAsync(number);
+        }
+
+        if (Plan.Level < FormatLevel.Baseline)
+        {
+            await UntilAsync(() => _up.Values.All(static node => node.HasEntered), "the older cluster to start", TimeSpan.FromSeconds(30));
+            _isUpgraded = true;
+            await new UpgradePrelude(this).RunAsync();
         }
 
         await UntilAsync(

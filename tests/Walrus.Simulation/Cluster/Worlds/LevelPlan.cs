@@ -11,8 +11,11 @@ internal static class LevelPlan
     private const int StartsPerMille = 300;
 
     /// <summary>The cluster's initial format version.</summary>
-    public static FormatLevel Of(int seed) =>
-        new SimRandom(Numbers(seed)).Chance(OldWorldsPerMille) ? FormatLevel.First : FormatLevel.Newest;
+    public static FormatLevel Of(int seed)
+    {
+        SimRandom random = new(Numbers(seed));
+        return random.Chance(OldWorldsPerMille) ? new FormatLevel(random.Below(FormatLevel.Newest.Value)) : FormatLevel.Newest;
+    }
 
     /// <summary>Draws the upgrade and the trims.</summary>
     public static List<Fault> Draw(int seed, TimeSpan lasts)

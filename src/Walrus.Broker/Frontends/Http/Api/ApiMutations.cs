@@ -299,12 +299,6 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             Headers = entry.Headers?.Select(static header => KeyValuePair.Create(header.Name, Bytes(header.Value, header.ValueBase64)))
                 .ToArray(),
         };
-        bool isValueOnly = view.State.Level == FormatLevel.First;
-        if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [], Tombstone: false })
-        {
-            return ApiResponse.Error(400, "keys, headers and tombstones need format level 1: run `walrus-cli cluster level 1`");
-        }
-
         if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)
         {
             return ApiResponse.Of(denied);
@@ -332,19 +326,8 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
                 return new(ApiResponse.Of(error));
             }
 
-            if (isValueOnly)
-            {
-                return AppendValueAsync(topic.Value, value.GetValueOrDefault());
-            }
-
             return AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([encoded.Value]));
         }
-    }
-
-    private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value)
-    {
-        RoutedAppend result = await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value));
-        return Encode(topic, result, new RecordPositionDocument(-1, -1));
     }
 
     private async ValueTask<ApiResponse> AppendBatchAsync(TopicMetadata topic, int partition, ReadOnlyMemory<byte> bytes)
@@ -360,7 +343,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     }
 
     private BrokerError? Authorize(ApiCall call, RequestKind kind, TopicName topic, CursorName group) =>
-        authorizer.Authorize(call.Session, kind, topic, group.Value) ?? GroupAdminService.CheckName(group, view.State.Level);
+        authorizer.Authorize(call.Session, kind, topic, group.Value);
 
     private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) =>
         result.Outcome == RoutingOutcome.Acknowledged

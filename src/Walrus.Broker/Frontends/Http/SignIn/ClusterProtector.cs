@@ -15,7 +15,7 @@ internal sealed class ClusterProtector(Func<IReadOnlyList<ClusterSecret>> secret
     private const int TagBytes = 16;
     private const int HeaderBytes = NonceBytes + TagBytes;
 
-    /// <summary>False below format level 2.</summary>
+    /// <summary>False until an upgraded cluster has created its secret.</summary>
     public bool HasSecret => secrets().Count > 0;
 
     public IDataProtector CreateProtector(string purpose) => new ClusterProtector(secrets, $"{label}\0{purpose}");

@@ -24,8 +24,7 @@ internal sealed class ConsoleSignIn
     private readonly JwtValidator _tokens;
     private readonly SignInProvider _provider;
 
-    public ConsoleSignIn(
-        ConsoleSignInOptions client, SecurityContext security, ClusterProtector protector, Func<FormatLevel> level, TimeProvider time)
+    public ConsoleSignIn(ConsoleSignInOptions client, SecurityContext security, ClusterProtector protector, TimeProvider time)
     {
         _client = client;
         _security = security;
@@ -38,7 +37,7 @@ internal sealed class ConsoleSignIn
         TokenOptions tokens = _tokens.Options;
         string settings = string.Join(
             '\0', [client.ClientId, tokens.Issuer.OriginalString, tokens.UserClaim, .. tokens.GroupsClaims.Order(StringComparer.Ordinal)]);
-        Cookie = new SignInCookie(protector.CreateProtector(settings), level, time);
+        Cookie = new SignInCookie(protector.CreateProtector(settings), time);
         Sessions = new SignInSessions(_provider, Cookie, security, time);
     }
 
@@ -52,7 +51,7 @@ internal sealed class ConsoleSignIn
         if (!session.IsSecure || !_protector.HasSecret)
         {
             return new(new LoginFailure(session.IsSecure
-                ? "single sign-on needs format level 2; run `walrus-cli cluster level`"
+                ? "the cluster has not created its secret yet; try again"
                 : "single sign-on needs HTTPS; start the node with --certs-dir or --http-trusted-proxy"));
         }
 

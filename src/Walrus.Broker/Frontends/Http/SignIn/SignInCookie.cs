@@ -10,10 +10,9 @@ using Walrus.Broker.Frontends.Http.Pages;
 namespace Walrus.Broker.Frontends.Http.SignIn;
 
 /// <summary>
-/// Stores an encrypted <see cref="SignInTicket"/> in the browser. The plaintext is JSON or, from format level 5, a marker byte and the
-/// deflated JSON.
+/// Stores an encrypted <see cref="SignInTicket"/> in the browser. The plaintext is a marker byte and the deflated JSON.
 /// </summary>
-internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> level, TimeProvider time)
+internal sealed class SignInCookie(IDataProtector protector, TimeProvider time)
 {
     /// <summary>By default, nginx returns 502 for a response with more header bytes.</summary>
     public const int ProxyHeaderBytes = 4_096;
@@ -84,16 +83,11 @@ internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> l
 
     private string Encode(SignInTicket ticket)
     {
+        // Tokens are base64 text, so deflating saves a quarter. Nothing in a ticket comes from a request, so its size reveals no secret.
         using MemoryStream plaintext = new();
-        if (level() < FormatLevel.Five)
+        plaintext.WriteByte(Deflated);
+        using (DeflateStream deflater = new(plaintext, CompressionLevel.SmallestSize, leaveOpen: true))
         {
-            JsonSerializer.Serialize(plaintext, ticket, SignInJson.Default.SignInTicket);
-        }
-        else
-        {
-            // Tokens are base64 text, so this saves a quarter. Nothing in a ticket comes from a request, so its size reveals no secret.
-            plaintext.WriteByte(Deflated);
-            using DeflateStream deflater = new(plaintext, CompressionLevel.SmallestSize, leaveOpen: true);
             deflater.Write(JsonSerializer.SerializeToUtf8Bytes(ticket, SignInJson.Default.SignInTicket));
         }
 
@@ -107,7 +101,7 @@ internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> l
             byte[] plaintext = protector.Unprotect(Base64Url.DecodeFromChars(text));
             if (plaintext is not [Deflated, ..])
             {
-                return JsonSerializer.Deserialize(plaintext, SignInJson.Default.SignInTicket);
+                return null;
             }
 
             // Only a node can have encrypted these bytes, so their inflated size needs no limit.

@@ -16,8 +16,8 @@ export interface Session {
     display_name: string | null;
     groups: string[];
     problem: string | null;
-    /** The allowed operations. A node of an earlier release omits them. */
-    rights?: Record<"cluster" | "topic" | "group" | "transaction", string[]>;
+    /** The allowed operations. */
+    rights: Record<"cluster" | "topic" | "group" | "transaction", string[]>;
 }
 export interface Node {
     id: Id;

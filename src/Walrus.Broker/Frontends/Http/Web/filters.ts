@@ -12,7 +12,6 @@ const initialFrom = (place: string): string => ({ offset: "0", time: `t${Date.no
 export function queryOf(url: URLSearchParams): Query {
     const from = url.get("from") ?? "newest";
     const text = (name: string): string => url.get(name) ?? "";
-    const exact = /^exact-(key|header|field)$/u.exec(text("in"))?.[1]; // The form of earlier releases' links.
     return {
         topic: url.get("topic") ?? "",
         partition: url.get("partition") ? Number(url.get("partition")) : null,
@@ -22,7 +21,6 @@ export function queryOf(url: URLSearchParams): Query {
         key: text("key"),
         header: text("header"),
         field: text("field"),
-        ...(exact === undefined ? {} : { contains: "", in: "", [exact]: text("contains") }),
         until: url.get("until") ? Number(url.get("until")) : null,
     };
 }

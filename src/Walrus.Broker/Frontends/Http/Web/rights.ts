@@ -1,13 +1,13 @@
 import { path, type Failure, type Session } from "./api.js";
 
-type Resource = keyof NonNullable<Session["rights"]>;
+type Resource = keyof Session["rights"];
 
 /** An operation on the cluster, or on the page's topic or group. On a page without one, any topic or group counts. */
 export type Right = `${Resource} ${"read" | "write" | "create" | "delete" | "alter" | "describe"}${"" | "-configs"}`;
 
 export function has({ rights }: Session, right: Right): boolean {
     const [resource, operation] = right.split(" ") as [Resource, string];
-    return rights?.[resource].includes(operation) ?? true;
+    return rights[resource].includes(operation);
 }
 
 /** Whether to offer a change that needs all these rights. */

@@ -55,7 +55,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     private async Task<CreateAclsResponse> CreateAsync(KafkaCall call, CreateAclsRequest request)
     {
         Grant?[] grants = [.. request.Entries.Select(GrantOf)];
-        if (updater.FindUnenforceable(grants.OfType<Grant>(), context.View.State.Level) is { } problem)
+        if (updater.FindUnenforceable(grants.OfType<Grant>()) is { } problem)
         {
             return new CreateAclsResponse([.. grants.Select(_ => (KafkaError.InvalidRequest, (string?)$"No ACL was added: {problem}."))]);
         }

@@ -10,8 +10,6 @@ namespace Walrus.Broker.Frontends.Kafka.Configs;
 /// <summary>A group's configs. Its coordinator stores those of consumer groups, and the cluster metadata those of queues.</summary>
 internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queues)
 {
-    private bool HasQueues => context.View.State.Level >= FormatLevel.Three;
-
     public async ValueTask<(KafkaError Error, string? Reason, DescribedConfig[] Configs)> DescribeAsync(string group)
     {
         GroupConfigResult own = await SendAsync(new GroupConfigRequest(group, []));
@@ -20,12 +18,7 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
             return (own.Error, own.Reason, []);
         }
 
-        Result<QueueSettings> queue = QueueSettings.None;
-        if (HasQueues)
-        {
-            queue = await queues.FindAsync(group);
-        }
-
+        Result<QueueSettings> queue = await queues.FindAsync(group);
         if (queue.Error is { } error)
         {
             return (AdminErrors.Of(error), error.Message, []);
@@ -34,7 +27,7 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
         DescribedConfig[] configs =
         [
             .. own.Settings.Describe(context.Options.ConsumerHeartbeatInterval),
-            .. QueueConfig.All.Where(config => config.Level <= context.View.State.Level).Select(one => Describe(one, queue.Value)),
+            .. QueueConfig.All.Select(one => Describe(one, queue.Value)),
         ];
         return (KafkaError.None, null, configs);
     }
@@ -47,7 +40,7 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
             return (KafkaError.InvalidConfig, "queue configs are not lists: set or delete them");
         }
 
-        bool resetsQueue = request.ReplacesAll && HasQueues && GroupAdminService.TryParseName(changes.Name, out _);
+        bool resetsQueue = request.ReplacesAll && GroupAdminService.TryParseName(changes.Name, out _);
         KeyValuePair<string, string?>[] ofQueue =
         [
             .. resetsQueue ? QueueConfig.All.Select(static config => KeyValuePair.Create(config.Name, default(string))) : [],
@@ -109,11 +102,6 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
         if (request.Group.Length == 0)
         {
             return new(KafkaError.InvalidRequest, "the group ID is empty");
-        }
-
-        if (context.View.State.Level < FormatLevel.Two)
-        {
-            return new(KafkaError.InvalidRequest, "group configs need format level 2: run `walrus-cli cluster level 2`");
         }
 
         if (!await context.EnsureCoordinatorsAsync(GroupTopic.Name))

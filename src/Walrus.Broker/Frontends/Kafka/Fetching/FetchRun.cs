@@ -43,7 +43,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             // Each finished read of a backlog wakes this loop. Validating every partition again would take quadratic time.
             ClusterMetadata state = context.View.State;
             bool isUnchanged = !session.Refresh() && ReferenceEquals(seen, state) && _reads.Grace > TimeSpan.Zero;
-            bool fencesStale = Epochs.FencesStale(state.Level, context.View.Health, call.Needs(Workarounds.EpochEnd));
+            bool fencesStale = Epochs.FencesStale(context.View.Health, call.Needs(Workarounds.EpochEnd));
             seen = state;
             foreach (SessionPartition partition in session.Active)
             {

@@ -69,14 +69,13 @@ internal static class Epochs
 
     /// <summary>
     /// True if a stale leader epoch is rejected, as in Kafka. While a node is unhealthy, a client may get only stale metadata, so it is
-    /// served instead. Below format level 4, every rollover raises the epoch, and each rejection would pause Sarama for 2 s.
+    /// served instead.
     /// </summary>
     /// <remarks>
     /// librdkafka's Fetch is rejected during faults too. It would take records of an epoch that it has not validated yet as a sign of
     /// truncation, and deliver them twice. It requests metadata from any recently used node, so it does not stay stale.
     /// </remarks>
-    public static bool FencesStale(FormatLevel level, ClusterHealth health, bool isLibrdkafkaFetch = false) =>
-        level >= FormatLevel.Four && (health.IsAllHealthy || isLibrdkafkaFetch);
+    public static bool FencesStale(ClusterHealth health, bool isLibrdkafkaFetch = false) => health.IsAllHealthy || isLibrdkafkaFetch;
 
     /// <summary>Validates the leader epoch that a client knows. A negative epoch skips the check.</summary>
     public static KafkaError Check(PartitionMetadata partition, int known, bool fencesStale) =>

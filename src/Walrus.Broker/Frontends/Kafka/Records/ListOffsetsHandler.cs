@@ -63,7 +63,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         KafkaCall call)
     {
         bool needsStable = call.Fields is ListOffsetsRequest { IsReadCommitted: true };
-        bool fencesStale = Epochs.FencesStale(context.View.State.Level, context.View.Health);
+        bool fencesStale = Epochs.FencesStale(context.View.Health);
         TopicFinder finder = new(context);
         TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
         for (int i = 0; i < results.Length; i++)

@@ -35,25 +35,6 @@ internal static class CoordinatorErrors
     };
 
     /// <summary>
-    /// Returns an error response if the request needs a higher cluster format level, and otherwise null. The error codes are non-retriable,
-    /// so clients fail at once.
-    /// </summary>
-    public static IKafkaResponse? RejectBelowLevel(object request, ClusterMetadata state) => request switch
-    {
-        ShareGroupHeartbeatRequest heartbeat when ShareErrors.CheckGroup(heartbeat.Group, state) is { Error: not KafkaError.None } check =>
-            new ConsumerGroupHeartbeatResponse(check.Error, check.Reason),
-        ShareGroupDescribeRequest when state.Level < FormatLevel.Three => Reject(request, KafkaError.GroupIdNotFound),
-        _ when state.Level >= FormatLevel.Two => null,
-        InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest =>
-            Reject(request, KafkaError.TransactionalIdAuthorizationFailed),
-        DescribeTransactionsRequest => Reject(request, KafkaError.TransactionalIdNotFound),
-        ConsumerGroupHeartbeatRequest => new ConsumerGroupHeartbeatResponse(
-            KafkaError.UnsupportedVersion, "group.protocol=consumer needs format level 2: run `walrus-cli cluster level 2`"),
-        ConsumerGroupDescribeRequest => Reject(request, KafkaError.GroupIdNotFound),
-        _ => null,
-    };
-
-    /// <summary>
     /// The OffsetFetch result for a group whose coordinator is unavailable. The error is always COORDINATOR_LOAD_IN_PROGRESS, because after
     /// NOT_COORDINATOR librdkafka does not retry and leaves the partitions unread. This node forwards the retry to the coordinator.
     /// </summary>

@@ -12,13 +12,11 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.FindCoordinator];
 
-    private bool HasTransactionLevel => context.View.State.Level >= FormatLevel.Two;
-
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         FindCoordinatorRequest request = (FindCoordinatorRequest)call.Fields;
-        if (request.Kind == FindCoordinatorRequest.Group || (request.Kind == FindCoordinatorRequest.Transaction && HasTransactionLevel))
+        if (request.Kind is FindCoordinatorRequest.Group or FindCoordinatorRequest.Transaction)
         {
             _ = await context.EnsureCoordinatorsAsync(
                 request.Kind == FindCoordinatorRequest.Group ? GroupTopic.Name : TransactionTopic.Name);
@@ -51,11 +49,7 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
     private FoundCoordinator Find(sbyte kind, string key, ClientOrigin client) => kind switch
     {
         FindCoordinatorRequest.Group => Locate(context.Data.KafkaGroups, key, client),
-        FindCoordinatorRequest.Transaction when HasTransactionLevel => Locate(context.Data.Transactions.Coordinators, key, client),
-
-        // The cluster's format level has no transactions. Name this node as the coordinator, so that InitProducerId returns the error.
-        FindCoordinatorRequest.Transaction =>
-            new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
+        FindCoordinatorRequest.Transaction => Locate(context.Data.Transactions.Coordinators, key, client),
         _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "unsupported coordinator key type"),
     };
 }

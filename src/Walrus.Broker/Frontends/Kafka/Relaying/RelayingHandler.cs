@@ -35,13 +35,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             return new ValueTask<KafkaReply>(new KafkaReply(rejection));
         }
 
-        // A relaying node has checked the level. This node may still be loading the metadata, and must not return a fatal error.
-        IReadOnlyList<string> keys = KeysOf(call.Fields);
-        if (!call.IsRelayed && keys.Count > 0 && CoordinatorErrors.RejectBelowLevel(call.Fields, context.View.State) is { } unsupported)
+        if (call.Fields is ShareGroupHeartbeatRequest share && ShareErrors.CheckGroup(share.Group) is { Error: not KafkaError.None } check)
         {
-            return new ValueTask<KafkaReply>(new KafkaReply(unsupported));
+            return new ValueTask<KafkaReply>(new KafkaReply(new ConsumerGroupHeartbeatResponse(check.Error, check.Reason)));
         }
 
+        IReadOnlyList<string> keys = KeysOf(call.Fields);
         NodeId[] nodes = call.IsRelayed ? [] : keys is [var only] ? [CoordinatorOf(only)] : [.. keys.Select(CoordinatorOf).Distinct()];
         return nodes switch
         {

@@ -15,7 +15,7 @@ internal sealed class ShareFetchHandler(KafkaContext context, QueueServices queu
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         ShareFetchRequest request = (ShareFetchRequest)call.Fields;
-        ShareOutcome check = ShareErrors.CheckGroup(request.Group ?? "", context.View.State);
+        ShareOutcome check = ShareErrors.CheckGroup(request.Group ?? "");
         check = check == default ? Validate(request) : check;
         if (check != default)
         {

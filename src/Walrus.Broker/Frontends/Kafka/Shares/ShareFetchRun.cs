@@ -221,17 +221,10 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
             return null;
         }
 
-        AcquiredBatches batches = new(WithTimestampTypes(topic, response.Deliveries), call.Responses);
+        AcquiredBatches batches = new(response.Deliveries, call.Responses);
         batches.Partitions.ForEach(partition => SetFetched(topic.Uuid.Value, partition));
         return batches;
     }
-
-    /// <summary>Below format level 4, a remote coordinator does not send the timestamp types, so the topic's setting applies.</summary>
-    private IEnumerable<QueueDelivery> WithTimestampTypes(TopicMetadata topic, IEnumerable<QueueDelivery> deliveries) =>
-        context.View.State is { Nodes.Count: > 1 } state && state.Level < FormatLevel.Four
-        && topic.Configuration.Extra.Find(BatchValidator.TimestampType) == BatchValidator.LogAppendTime
-            ? deliveries.Select(static one => one with { Entry = one.Entry with { IsLogAppendTime = true } })
-            : deliveries;
 
     /// <summary>Reports an error for each of a queue's partitions. Returns true if there is none.</summary>
     private bool Report(Guid topic, SessionQueue queue, KafkaError error, string? reason)

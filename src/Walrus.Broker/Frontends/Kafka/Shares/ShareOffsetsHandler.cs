@@ -58,7 +58,7 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
 
     private async Task<ShareGroupOffsets> DescribeAsync(KafkaCall call, TopicFinder finder, GroupPositionsQuery query)
     {
-        ShareOutcome check = ShareErrors.CheckGroup(query.Group, context.View.State);
+        ShareOutcome check = ShareErrors.CheckGroup(query.Group);
         if (check != default)
         {
             return new(query.Group, [], check);
@@ -100,7 +100,7 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
     private async Task<ChangeShareGroupOffsetsResponse> ChangeAsync<T>(
         string group, bool isDeletion, IEnumerable<T> topics, Func<T, Task<ShareTopicOffsets>> change)
     {
-        ShareOutcome check = ShareErrors.CheckGroup(group, context.View.State);
+        ShareOutcome check = ShareErrors.CheckGroup(group);
         if (check == default)
         {
             check = await queues.Shares.CheckEmptyAsync(group, mayBeNew: !isDeletion);

@@ -64,8 +64,6 @@ internal sealed record ReassignmentPlan(PartitionOutcome[] Outcomes, ImmutableAr
                 ? $"a partition needs 1 to {NodeId.ReplicationFactorMax} distinct replicas"
             : nodes.Where(node => state.FindNode(new NodeId(node)) is not { Status: NodeStatus.Alive }).ToArray() is [var other, ..]
                 ? $"broker {other} is not an active node of this cluster: see `walrus-cli cluster status`"
-            : state.Level < FormatLevel.Four
-                ? "reassignments need format level 4: upgrade every node, then run `walrus-cli cluster level 4`"
             : null;
         return new(wanted.Partition, problem is null ? KafkaError.None : KafkaError.InvalidReplicaAssignment, problem);
     }

@@ -148,11 +148,6 @@ internal sealed class TopicCreation(KafkaContext context)
     /// <summary>Stores new partitions' replica lists as a reassignment, which keeps their nodes and their order.</summary>
     private async ValueTask<BrokerError?> KeepAssignmentAsync(TopicMetadata topic, int first, IEnumerable<IReadOnlyList<int>> lists)
     {
-        if (context.View.State.Level < FormatLevel.Four)
-        {
-            return null;
-        }
-
         ImmutableArray<PartitionReassignment> partitions =
         [
             .. lists.Select((nodes, index) =>

@@ -1,22 +1,16 @@
 using Walrus.Broker.Security;
-using Walrus.Broker.Services;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
-/// <summary>Routes a native request to its handler, after checking that the cluster's format level supports it.</summary>
+/// <summary>Routes a native request to its handler.</summary>
 internal sealed class CommandDispatcher
 {
     private readonly ICommandHandler?[] _handlers = new ICommandHandler?[Enum.GetValues<RequestKind>().Length];
 
-    private readonly Func<FormatLevel> _level;
-
-    /// <summary>
-    /// Accepts at most one handler per command. <paramref name="level"/> returns the cluster's format level; the default is the newest.
-    /// </summary>
-    public CommandDispatcher(IEnumerable<ICommandHandler> handlers, Func<FormatLevel>? level = null)
+    /// <summary>Accepts at most one handler per command.</summary>
+    public CommandDispatcher(IEnumerable<ICommandHandler> handlers)
     {
-        _level = level ?? (static () => FormatLevel.Newest);
         foreach ((RequestKind kind, ICommandHandler handler) in handlers.SelectMany(static one => one.Kinds.Select(kind => (kind, one))))
         {
             if (_handlers[(int)kind] is not null)
@@ -42,18 +36,6 @@ internal sealed class CommandDispatcher
         if (request.Kind is not (RequestKind.Cluster or RequestKind.Metrics) && IsOutOfService())
         {
             return new ValueTask<Reply>(Reply.Error(ErrorTexts.NodeOutOfService));
-        }
-
-        if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore
-            && _level() == FormatLevel.First)
-        {
-            // At format level 0, nodes cannot forward record batches to each other, so these commands are unavailable.
-            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand));
-        }
-
-        if (request.Group is { } group && GroupAdminService.CheckName(group.Group, _level()) is { } invalid)
-        {
-            return new ValueTask<Reply>(Reply.Of(invalid));
         }
 
         return _handlers[(int)request.Kind] is { } handler

@@ -18,8 +18,7 @@ internal static class CommandSet
             new AdminCommandHandler(new AdminRequestRouter(services, security.Authorizer)),
             new ClusterCommands(services, node),
             new AccessCommands(services.Access, services.Log.Lookup),
-        ],
-        () => node.View.State.Level)
+        ])
     {
         IsOutOfService = () => node.View.HasHungDisk() && !node.IsAlone,
     };

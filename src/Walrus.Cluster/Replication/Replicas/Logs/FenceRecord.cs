@@ -14,7 +14,7 @@ internal enum FenceRecordKind : byte
     Doubted = 2,
 
     /// <summary>
-    /// A failover reopened the empty segment under a new leader, so the replica accepts appends again. Requires storage format level 1.
+    /// A failover reopened the empty segment under a new leader, so the replica accepts appends again.
     /// </summary>
     Continued = 3,
 }

@@ -101,8 +101,8 @@ internal sealed class ChangingMembership : NodeMembership
 
     public override void Reconcile(ClusterMetadata state)
     {
-        _dismissal.Reconcile(state, _group!.Status);
-        _directory!.Reconcile(state);
+        _dismissal.Reconcile(_node.Replayed, _group!.Status);
+        _directory!.Reconcile(_node.Replayed);
         _keeper!.Reconcile(state);
         _members!.Reconcile(state);
     }
@@ -126,6 +126,7 @@ internal sealed class ChangingMembership : NodeMembership
                 _parts,
                 _node.View,
                 _node.Proposer,
+                _node.Upgrade,
                 _node.Data.Segments.Settled,
                 _node.Logs.CreateLogger<NodeRegistration>()).EnterAsync(Plan.Record, _keeper!.BecomeMemberAsync, CancellationToken.None);
         }
