@@ -164,17 +164,16 @@ public sealed class ImportTests
         var file = Write(directory, "in", Sample(50));
         await using var broker = new FakeBroker();
         var clock = new RecordingClock { StandsStill = true };
-        var isDown = false;
-        broker.Script = (text, _) =>
+        broker.Script = (text, _) => text.StartsWith("PUT logs 40 ", StringComparison.Ordinal) ? Fate.DropAfter : Fate.Answer;
+        broker.Answers = request =>
         {
-            if (isDown)
+            if (!request.StartsWith("READ ", StringComparison.Ordinal))
             {
-                clock.MoveOn(TimeSpan.FromMinutes(1));
-                return Fate.DropBefore;
+                return null;
             }
 
-            isDown = text.StartsWith("PUT logs 40 ", StringComparison.Ordinal);
-            return isDown ? Fate.DropAfter : Fate.Answer;
+            clock.MoveOn(TimeSpan.FromMinutes(1));
+            return "ERR unavailable: nobody leads";
         };
         using var harness = new CliHarness { Time = clock };
 
@@ -182,6 +181,7 @@ public sealed class ImportTests
         failed.Code.ShouldBe(3, failed.Error);
         failed.Error.ShouldMention("40 lines", "continue with --resume");
         broker.Script = (_, _) => Fate.Answer;
+        broker.Answers = _ => null;
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         var again = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
