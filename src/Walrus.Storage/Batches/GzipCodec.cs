@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Compression;
 using Walrus.Storage.Format;
@@ -16,70 +17,87 @@ internal sealed class GzipCodec : ICodec
     /// <inheritdoc/>
     public CompressionCode Code => CompressionCode.Gzip;
 
-    /// <inheritdoc/>
-    public unsafe int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level)
-    {
-        if (into.IsEmpty)
-        {
-            return 0;
-        }
-
-        fixed (byte* target = into)
-        {
-            using var output = new UnmanagedMemoryStream(target, 0, into.Length, FileAccess.Write);
-            try
-            {
-                using var gzip = new GZipStream(output, new ZLibCompressionOptions { CompressionLevel = level }, leaveOpen: true);
-                gzip.Write(plain);
-            }
-            catch (NotSupportedException)
-            {
-                return 0; // The output buffer is full.
-            }
-
-            return (int)output.Position;
-        }
-    }
+    private static ReadOnlySpan<byte> Magic => [0x1F, 0x8B];
 
     /// <inheritdoc/>
-    public long? ClaimedBytes(ReadOnlySpan<byte> compressed) =>
-        compressed.Length >= BytesMin ? BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) : null;
+    public int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level) =>
+        GZipEncoder.TryCompress(plain, into, out int written, level) ? written : 0;
 
     /// <inheritdoc/>
-    public unsafe DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public long? ClaimedBytes(ReadOnlySpan<byte> compressed) => compressed.Length >= BytesMin ? SizeAtEnd(compressed) : null;
+
+    /// <summary>Also reads what earlier releases stored: several members, or other bytes after them, if the size at the end fits.</summary>
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
-        compressed = GzipMember.TrimEmptyMembers(compressed);
-        if (compressed.Length < BytesMin)
+        if (compressed.Length < BytesMin || !compressed.StartsWith(Magic))
         {
             return DecompressStatus.Damaged;
         }
 
-        fixed (byte* source = compressed)
+        using GZipDecoder decoder = new();
+        ReadOnlySpan<byte> rest = compressed;
+        int contentEnd = compressed.Length;
+        OperationStatus status = OperationStatus.Done;
+        while (status == OperationStatus.Done && rest.StartsWith(Magic))
         {
-            using var input = new UnmanagedMemoryStream(source, compressed.Length);
-            using var gzip = new GZipStream(input, CompressionMode.Decompress);
-            try
-            {
-                written = gzip.ReadAtLeast(into, into.Length, throwOnEndOfStream: false);
-                if (gzip.ReadByte() >= 0)
-                {
-                    return DecompressStatus.TooSmall;
-                }
-            }
-            catch (InvalidDataException)
-            {
-                return DecompressStatus.Damaged;
-            }
+            status = ReadMember(decoder, ref rest, into[written..], out int memberBytes);
+            written += memberBytes;
+            contentEnd = memberBytes > 0 ? compressed.Length - rest.Length : contentEnd;
         }
 
-        // GZipStream does not detect truncated input, so compare the output size with the size in the gzip trailer.
-        return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..])
+        if (status is OperationStatus.DestinationTooSmall or OperationStatus.InvalidData)
+        {
+            return FailureOf(status);
+        }
+
+        bool hasOnlyMembers = status == OperationStatus.Done && rest.IsEmpty;
+        return written == SizeAtEnd(hasOnlyMembers ? compressed[..contentEnd] : compressed)
             ? DecompressStatus.Done
             : DecompressStatus.Damaged;
     }
 
     /// <summary>librdkafka reads only the first member, and silently skips the records of the others.</summary>
-    public DecompressStatus DecompressStrictly(ReadOnlySpan<byte> compressed, Span<byte> into, out int written) =>
-        GzipMember.Decompress(GzipMember.TrimEmptyMembers(compressed, EmptyMembersMax), into, out written);
+    public DecompressStatus DecompressStrictly(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    {
+        using GZipDecoder decoder = new();
+        OperationStatus status = ReadMember(decoder, ref compressed, into, out written);
+        if (status != OperationStatus.Done)
+        {
+            return FailureOf(status);
+        }
+
+        for (int count = 0; count < EmptyMembersMax && !compressed.IsEmpty; count++)
+        {
+            if (ReadMember(decoder, ref compressed, [], out _) != OperationStatus.Done)
+            {
+                return DecompressStatus.Damaged;
+            }
+        }
+
+        return compressed.IsEmpty ? DecompressStatus.Done : DecompressStatus.Damaged;
+    }
+
+    /// <summary>Decompresses one member, and advances <paramref name="rest"/> past it.</summary>
+    private static OperationStatus ReadMember(GZipDecoder decoder, ref ReadOnlySpan<byte> rest, Span<byte> into, out int written)
+    {
+        decoder.Reset();
+        OperationStatus status = decoder.Decompress(rest, into, out int consumed, out written);
+        rest = rest[consumed..];
+        if (status != OperationStatus.DestinationTooSmall)
+        {
+            return status;
+        }
+
+        // The decoder stops at a full buffer, even if only the trailer is left.
+        Span<byte> spare = stackalloc byte[1];
+        status = decoder.Decompress(rest, spare, out consumed, out int excess);
+        rest = rest[consumed..];
+        return excess > 0 ? OperationStatus.DestinationTooSmall : status;
+    }
+
+    private static DecompressStatus FailureOf(OperationStatus status) =>
+        status == OperationStatus.DestinationTooSmall ? DecompressStatus.TooSmall : DecompressStatus.Damaged;
+
+    private static uint SizeAtEnd(ReadOnlySpan<byte> members) => BinaryPrimitives.ReadUInt32LittleEndian(members[^sizeof(uint)..]);
 }
