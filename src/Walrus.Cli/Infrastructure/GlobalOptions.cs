@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
+using Walrus.Cli.Settings;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Infrastructure;
@@ -111,9 +112,10 @@ internal sealed class GlobalOptions
         CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
-            if (!DurationText.TryParse(text, out var duration) || duration <= TimeSpan.Zero)
+            var duration = DurationText.ParseTimeout(text) ?? TimeSpan.Zero;
+            if (duration == TimeSpan.Zero)
             {
-                result.AddError($"{name}: '{text}' is not a duration above zero, such as 500ms, 5s or 2m");
+                result.AddError($"{name}: '{text}' is not a duration above zero and up to one day, such as 500ms, 5s or 2m");
             }
 
             return duration;

@@ -36,42 +36,35 @@ internal static class UnitText
         ? $"'{time}' can mean minutes or months: write {time[..^1]}m for minutes, or use days, such as 90d"
         : null;
 
-    /// <summary>Parses an integer with a time unit, or a <see cref="DurationText"/>. False if malformed, ambiguous or too large.</summary>
+    /// <summary>Parses a <see cref="DurationText"/>. Returns false if it is malformed, ambiguous or too large.</summary>
     public static bool TryTime(string text, out long milliseconds)
     {
-        if (TryRead(text, Times, out milliseconds))
-        {
-            return FindAmbiguity(text) is null;
-        }
-
         var parsed = DurationText.Parse(text);
         milliseconds = parsed ?? 0;
         return parsed is not null;
     }
 
     /// <summary>Parses an integer with an optional size unit. Returns false if malformed or on overflow.</summary>
-    public static bool TrySize(string text, out long bytes) => TryRead(text, Sizes, out bytes);
+    public static bool TrySize(string text, out long bytes)
+    {
+        var digits = text.AsSpan().TrimEnd("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");
+        var word = text[digits.Length..];
+        var factor = Array.Find(Sizes, each => each.Unit.Equals(word, StringComparison.OrdinalIgnoreCase)).Factor;
+        if (factor == 0
+            || !long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out bytes)
+            || bytes > long.MaxValue / factor)
+        {
+            bytes = 0;
+            return false;
+        }
+
+        bytes *= factor;
+        return true;
+    }
 
     private static string Of(long number, (string Unit, long Factor)[] units)
     {
         var (unit, factor) = Array.Find(units, each => number != 0 && number % each.Factor == 0);
         return factor == 0 ? "0" + units[^1].Unit : (number / factor).ToString(CultureInfo.InvariantCulture) + unit;
-    }
-
-    private static bool TryRead(string text, (string Unit, long Factor)[] units, out long number)
-    {
-        var digits = text.AsSpan().TrimEnd("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");
-        var word = text[digits.Length..];
-        var factor = Array.Find(units, each => each.Unit.Equals(word, StringComparison.OrdinalIgnoreCase)).Factor;
-        if (factor == 0
-            || !long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out number)
-            || number > long.MaxValue / factor)
-        {
-            number = 0;
-            return false;
-        }
-
-        number *= factor;
-        return true;
     }
 }

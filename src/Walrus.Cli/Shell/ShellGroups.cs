@@ -1,6 +1,7 @@
 using System.Globalization;
 using Walrus.Cli.Commands;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Settings;
 
 namespace Walrus.Cli.Shell;
 
@@ -31,7 +32,7 @@ internal static class ShellGroups
             ShellVerb.Extend => GroupsCommand.SettleAsync(
                 session,
                 session.Client.ExtendAsync(
-                    topic, group, [.. words.Skip(2)], DurationText.TryParse(words[1], out var time) ? time : default, cancellationToken)),
+                    topic, group, [.. words.Skip(2)], DurationText.ParseTimeout(words[1]) ?? default, cancellationToken)),
             ShellVerb.Seek => GroupsCommand.SeekAsync(
                 session, topic, group, GroupsCommand.PlaceOf(words[1])!.Value, NumberAt(words, 2), cancellationToken),
             ShellVerb.Group => GroupsCommand.DescribeAsync(session, topic, group, cancellationToken),

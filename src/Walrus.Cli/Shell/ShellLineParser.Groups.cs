@@ -1,5 +1,6 @@
 using Walrus.Cli.Commands;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Settings;
 
 namespace Walrus.Cli.Shell;
 
@@ -29,7 +30,7 @@ internal static partial class ShellLineParser
         ShellVerb.Take or ShellVerb.Receive =>
             words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, QueueLimits.EntriesMax, out _)),
         ShellVerb.Ack or ShellVerb.Release or ShellVerb.Reject => words.Length > 1,
-        ShellVerb.Extend => words.Length > 2 && DurationText.TryParse(words[1], out _),
+        ShellVerb.Extend => words.Length > 2 && DurationText.ParseTimeout(words[1]) is not null,
         ShellVerb.Seek => words.Length is 2 or 3 && GroupsCommand.PlaceOf(words[1]) is not null
             && (words.Length == 2 || TryNumber(words[2], 0, PartitionNumber.PartitionsMax - 1, out _)),
         _ => words.Length == 1,

@@ -1,5 +1,6 @@
 using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Settings;
 using Walrus.Cli.Topics;
 
 namespace Walrus.Cli.Tests.Rendering;
@@ -13,11 +14,9 @@ public sealed class QuantityTests
     [InlineData("2", 2_000)]
     [InlineData("2m", 120_000)]
     [InlineData("1h", 3_600_000)]
-    public void Duration_Text_IsRead(string text, int milliseconds)
-    {
-        DurationText.TryParse(text, out var duration).ShouldBeTrue();
-        duration.ShouldBe(TimeSpan.FromMilliseconds(milliseconds));
-    }
+    [InlineData("1h30m", 5_400_000)]
+    public void Duration_Text_IsRead(string text, int milliseconds) =>
+        DurationText.ParseTimeout(text).ShouldBe(TimeSpan.FromMilliseconds(milliseconds));
 
     [Theory]
     [InlineData("")]
@@ -26,9 +25,10 @@ public sealed class QuantityTests
     [InlineData("5 s")]
     [InlineData("5d")]
     [InlineData("25h")]
+    [InlineData("1h30")]
     [InlineData("1e9s")]
     [InlineData("NaN")]
-    public void Duration_OtherText_IsRefused(string text) => DurationText.TryParse(text, out _).ShouldBeFalse();
+    public void Duration_OtherText_IsRefused(string text) => DurationText.ParseTimeout(text).ShouldBeNull();
 
     [Fact]
     public void Progress_SteadyRate_TellsTheTimeLeft()

@@ -11,6 +11,8 @@ public sealed class TimeTextTests
     [InlineData("1h30m", 5_400_000)]
     [InlineData("1d2h3m4s5ms", 93_784_005)]
     [InlineData("1m5ms", 60_005)]
+    [InlineData("1.5h", 5_400_000)]
+    [InlineData("9223372036854775807ms", long.MaxValue)]
     [InlineData("PT5M", 300_000)]
     [InlineData("P1DT0.0001S", 86_400_001)]
     [InlineData("p2w", 1_209_600_000)]
@@ -32,7 +34,7 @@ public sealed class TimeTextTests
     [InlineData("1h30")]
     [InlineData("30m1h")]
     [InlineData("-PT5M")]
-    [InlineData("9999999999d1h")]
+    [InlineData("999999999999d1h")]
     public void Duration_MalformedOrOfUnknownLength_IsRejected(string text) => UnitText.TryTime(text, out _).ShouldBeFalse();
 
     [Theory]

@@ -3,6 +3,7 @@ using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Settings;
 using Walrus.Cli.Shell;
 using Walrus.Mirroring.Configuration;
 using Walrus.Node.Options;
@@ -43,7 +44,7 @@ internal static class FileParsers
         Parser.OfText("jaas", static text => JaasEntry.Parse(text)?.Options.Count > 0, static () =>
             ["org.example.PlainLoginModule required username=\"ann\" password='a\\'b' /* a */ debug=true; // b"]),
         Parser.OfText("shell-line", static text => ShellLineParser.Parse(text).Command is not null, static () => ShellLines),
-        Parser.OfText("duration", static text => DurationText.TryParse(text, out _), static () => ["90s", "1.5h", "7d"]),
+        Parser.OfText("duration", static text => DurationText.Parse(text) is not null, static () => ["90s", "1.5h", "7d"]),
         Parser.OfText("position", static text => PositionOption.Parse(text, DateTimeOffset.UnixEpoch.AddYears(50)) is not null, static () =>
             ["earliest", "12", "-5m", "2026-01-02T03:04:05Z"]),
         Parser.OfText("node-config", static text => SettingSources.Parse(text, "walrus.conf", ["--node-id"], []) is null, static () =>
