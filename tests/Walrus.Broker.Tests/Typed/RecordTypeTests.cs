@@ -63,7 +63,7 @@ public sealed class RecordTypeTests : TypedClientFixture
         string[] terms = skips ? invalid : ["'shipped' (Shipped)", "'gift'", .. invalid];
         List<string> reasons = await ReasonsAsync();
         reasons.Count.ShouldBe(terms.Length);
-        reasons.Zip(terms).ShouldAllBe(static pair => pair.First.Contains(pair.Second));
+        terms.ShouldAllBe(term => reasons.Count(reason => reason.Contains(term)) == 1); // Letters have the order of their failures.
     }
 
     [Theory]
