@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>A step through a partition in a data directory.</summary>
-internal abstract record StoredItem(int Partition)
+internal closed record StoredItem(int Partition)
 {
     /// <summary>A batch, with those of its entries that belong to the log. There is at least one.</summary>
     public sealed record Batch(int Partition, BatchSummary Header, IReadOnlyList<Entry> Entries) : StoredItem(Partition);

@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 /// A proposed metadata change. Commands carry the state that they expect, so that retries are recognized and conflicting proposals are
 /// rejected.
 /// </summary>
-public abstract record MetadataCommand;
+public closed record MetadataCommand;
 
 /// <summary>The first byte of an encoded command. Values are never reused.</summary>
 internal enum CommandKind : byte

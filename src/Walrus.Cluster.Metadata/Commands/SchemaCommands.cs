@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 public sealed record ChangeSchemas(long Expected, ImmutableArray<SchemaChange> Changes) : MetadataCommand;
 
 /// <summary>One change of the schema registry.</summary>
-public abstract record SchemaChange;
+public closed record SchemaChange;
 
 /// <summary>Adds a version to a subject. Also adds the version's schema if the registry does not have it yet.</summary>
 public sealed record AddSchemaVersion(SubjectVersion At, StoredSchema Schema, bool IsDeleted) : SchemaChange;

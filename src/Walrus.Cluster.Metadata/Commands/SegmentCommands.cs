@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>A command that targets one segment. Rejected if the segment does not exist.</summary>
-public abstract record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;
+public closed record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;
 
 /// <summary>
 /// Starts a failover, or takes over an unfinished one, if the segment's epoch is still <paramref name="Expected"/>. Increments the epoch.

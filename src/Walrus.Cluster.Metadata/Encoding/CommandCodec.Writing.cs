@@ -58,7 +58,6 @@ public static partial class CommandCodec
         StoreSegment store => into.Begin(CommandKind.StoreSegment, store).Write(store.Object).Write(store.Facts),
         DropReplicas drop => into.Begin(CommandKind.DropReplicas).Write(drop),
         AttachSegments attach => into.Begin(CommandKind.AttachSegments).Write(attach),
-        _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
     };
 
     private static MetadataWriter WriteFound(BootstrapCluster found, MetadataWriter into)

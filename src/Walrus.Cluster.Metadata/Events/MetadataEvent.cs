@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 /// A change that a metadata command made. Event names match those in traces and in the TLA+ specification. Rejected and already applied
 /// commands emit no events.
 /// </summary>
-public abstract record MetadataEvent;
+public closed record MetadataEvent;
 
 /// <summary>The cluster was bootstrapped.</summary>
 public sealed record ClusterFounded(ClusterId Cluster) : MetadataEvent;

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// A record of the internal cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> is the segment that its writer was
 /// coordinating. A record that is stored in any other segment came from a replaced coordinator and is ignored.
 /// </summary>
-internal abstract record CursorRecord(SegmentNumber Segment);
+internal closed record CursorRecord(SegmentNumber Segment);
 
 /// <summary>Advances a cursor after a delivery. Never moves it backwards.</summary>
 internal sealed record CursorMoved(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);

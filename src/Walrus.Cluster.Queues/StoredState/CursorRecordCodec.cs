@@ -50,7 +50,6 @@ internal static class CursorRecordCodec
                 .Number(placed.Newest.Value),
             QueueDropped dropped => writer.Begin(Kind.QueueDropped, record).Write(dropped.Key),
             QueuesPiece piece => writer.Begin(Kind.QueuesPiece, record).Number(piece.Snapshot).List(piece.Items, QueueRecordCodec.Write),
-            _ => throw new ArgumentException($"{record.GetType().Name} has no encoding.", nameof(record)),
         };
     }
 

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>A request to the event loop. Completed exactly once: by the loop, or by the caller if the loop has stopped.</summary>
-internal abstract record HostRequest
+internal closed record HostRequest
 {
     // Run continuations asynchronously, because they are callers' code and must not run on the Raft event loop.
     private readonly TaskCompletionSource<RaftResult> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);

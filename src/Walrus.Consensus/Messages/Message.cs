@@ -4,7 +4,7 @@ namespace Walrus.Consensus;
 /// A Raft message. <paramref name="Term"/> is the sender's term, or its next term in a pre-vote. <see cref="RaftNode.Step"/> validates
 /// inbound messages.
 /// </summary>
-public abstract record Message(NodeId From, NodeId To, Term Term);
+public closed record Message(NodeId From, NodeId To, Term Term);
 
 /// <summary>
 /// RequestVote (Raft paper, section 5.2) or PreVote (Raft thesis 9.6). <paramref name="Last"/> is the candidate's last log position.

@@ -3,7 +3,7 @@ using Walrus.Kafka.Coordination;
 namespace Walrus.Kafka.Groups;
 
 /// <summary>A record of the group log. Later records supersede earlier ones.</summary>
-public abstract record GroupRecord(string Group) : ICoordinatorRecord
+public closed record GroupRecord(string Group) : ICoordinatorRecord
 {
     /// <inheritdoc/>
     public byte[] Encode() => GroupRecordCodec.Encode(this);

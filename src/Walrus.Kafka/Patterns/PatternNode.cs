@@ -1,7 +1,7 @@
 namespace Walrus.Kafka.Patterns;
 
 /// <summary>A part of a parsed regular expression. <paramref name="Size"/> is at least the number of its instructions.</summary>
-internal abstract record PatternNode(long Size)
+internal closed record PatternNode(long Size)
 {
     /// <summary>Matches one code point. <paramref name="Cost"/> is the number of ranges and classes that the test tries.</summary>
     public sealed record Character(Func<int, bool> Accepts, int Cost = 1) : PatternNode(1);

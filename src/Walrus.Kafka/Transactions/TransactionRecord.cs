@@ -56,7 +56,7 @@ public readonly record struct Participant(TopicId Topic, int Partition, string? 
 }
 
 /// <summary>A record of the transaction log. Later records supersede earlier ones.</summary>
-public abstract record TransactionRecord(string Id) : ICoordinatorRecord
+public closed record TransactionRecord(string Id) : ICoordinatorRecord
 {
     /// <inheritdoc/>
     public byte[] Encode() => TransactionRecordCodec.Encode(this);

@@ -3,7 +3,7 @@ using Walrus.Broker.Configuration;
 namespace Walrus.Node.Options;
 
 /// <summary>The result of parsing the command line.</summary>
-internal abstract record OptionsOutcome
+internal closed record OptionsOutcome
 {
     private OptionsOutcome()
     {

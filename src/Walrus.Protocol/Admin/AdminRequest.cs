@@ -1,7 +1,7 @@
 namespace Walrus.Protocol;
 
 /// <summary>The JSON argument of an administrative command. See <see cref="AdminCommands"/>.</summary>
-public abstract record AdminRequest;
+public closed record AdminRequest;
 
 /// <summary><c>CREATE-TOPIC</c>: creates a topic, and fails if it exists.</summary>
 /// <param name="Topic">The topic's name.</param>

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>A request of <c>walrus-cli mirror</c>. All of them are idempotent.</summary>
-internal abstract record MirrorRequest : AdminRequest;
+internal closed record MirrorRequest : AdminRequest;
 
 /// <summary><c>LIST-MIRRORS</c>: describes the topics that match <see cref="TopicPatterns"/>, whether or not they are mirrors.</summary>
 internal sealed record MirrorListRequest(IReadOnlyList<string> Patterns) : MirrorRequest;

@@ -1,7 +1,7 @@
 namespace Walrus.Schemas;
 
 /// <summary>A property of an object or an item of an array.</summary>
-internal abstract record JsonMember
+internal closed record JsonMember
 {
     /// <summary>Returns the subschemas that the keywords of <paramref name="parent"/> apply to this member, except unevaluated*.</summary>
     public abstract List<JsonRules> RulesIn(JsonRules parent, SchemaBudget budget);

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Security;
 
 /// <summary>One change to the users and grants (ACLs) of a cluster.</summary>
-public abstract record AccessChange
+public closed record AccessChange
 {
     /// <summary>Maximum user and ACL changes per command.</summary>
     public const int ChangesMax = 1_000;

@@ -6,7 +6,7 @@ namespace Walrus.Storage;
 /// An engine event, as returned by <see cref="LogEngine.WatchAsync"/>. Individual appends and reads raise no events; metrics count them
 /// instead. Later versions add event types, so ignore types that you do not know.
 /// </summary>
-public abstract record EngineEvent
+public closed record EngineEvent
 {
     private protected EngineEvent()
     {

@@ -138,10 +138,6 @@ public sealed class MessageFormatTests
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBe(0);
     }
 
-    [Fact]
-    public void Writer_UnknownMessage_Throws() =>
-        Should.Throw<ArgumentException>(() => MessageWriter.Bytes(new Strange()));
-
     private static byte[] Encode(Message message)
     {
         byte[] into = new byte[MessageWriter.Bytes(message)];
@@ -155,6 +151,4 @@ public sealed class MessageFormatTests
         changed[at] = value;
         return MessageReader.TryRead(changed, out _);
     }
-
-    private sealed record Strange() : Message(default, default, default);
 }

@@ -15,7 +15,7 @@ internal readonly record struct ScheduleFacts(TimeSpan Elapsed, long Now, Offset
 }
 
 /// <summary>The I/O that <see cref="ScheduleMachine"/> requests. The host reports each result before it requests the next action.</summary>
-internal abstract record ScheduleAction
+internal closed record ScheduleAction
 {
     private ScheduleAction()
     {

@@ -6,7 +6,7 @@ using Walrus.Kafka.Transactions;
 namespace Walrus.Broker.Node.Transactions;
 
 /// <summary>A request from one node to a transaction or group coordinator (docs/internals/formats/transactions.md).</summary>
-internal abstract record TransactionPeerRequest
+internal closed record TransactionPeerRequest
 {
     private const sbyte JoinKind = 1;
     private const sbyte GroupMarkerKind = 2;
@@ -86,7 +86,7 @@ internal sealed record JoinTransaction(string Id, ProducerIdentity Producer, Par
 internal sealed record GroupMarker(TransactionEnded Marker) : TransactionPeerRequest;
 
 /// <summary>A request to the coordinator of one partition of the transaction topic.</summary>
-internal abstract record PartitionRequest(int Partition) : TransactionPeerRequest;
+internal closed record PartitionRequest(int Partition) : TransactionPeerRequest;
 
 /// <summary>Queries a producer's unfinished transaction. The response contains its number, or 0 if there is none.</summary>
 internal sealed record FindUnfinished(int Partition, long Producer) : PartitionRequest(Partition);

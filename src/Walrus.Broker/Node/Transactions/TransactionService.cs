@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
@@ -149,7 +148,6 @@ internal sealed partial class TransactionService : IPeerRequestHandler
             {
                 Number = table.Unfinished.FirstOrDefault(state => state.Producer.Id == id || state.Marker.Id == id)?.Number ?? 0,
             }),
-            _ => throw new UnreachableException(),
         };
 
     private Task WriteMarkersAsync(TransactionState decided, CancellationToken cancellationToken)

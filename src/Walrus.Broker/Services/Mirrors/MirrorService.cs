@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Memory;
@@ -34,7 +33,6 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             MirrorConfigsRequest configs => Encode(await groups.ConfigureAsync(configs), MirrorJson.Default.MirrorConfigsDocument),
             RetentionPreviewRequest preview => Encode(await PreviewAsync(preview), MirrorJson.Default.RetentionPreviewDocument),
             MirrorPromotionRequest promote => await PromoteAsync(promote),
-            _ => throw new UnreachableException(),
         };
     }
 

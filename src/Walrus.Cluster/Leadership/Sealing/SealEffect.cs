@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>An action that the <see cref="SealCoordinator"/> needs its caller to perform.</summary>
-internal abstract record SealEffect;
+internal closed record SealEffect;
 
 /// <summary>Tells the caller to make a replica reject the old leader's appends and report its end offset.</summary>
 internal sealed record FenceReplica(NodeId Replica) : SealEffect;

@@ -17,7 +17,6 @@ public static class MessageWriter
         HeartbeatReply => sizeof(long),
         SnapshotChunk chunk => MessageFormat.ChunkFixedBytes + MembershipCodec.EncodedBytes(chunk.Snapshot.Members) + chunk.Data.Length,
         SnapshotReply => MessageFormat.PositionBytes + sizeof(long),
-        _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
 
     /// <summary>
@@ -111,6 +110,5 @@ public static class MessageWriter
         SnapshotChunk => (MessageKind.SnapshotChunk, 0),
         SnapshotReply => (MessageKind.SnapshotReply, 0),
         TimeoutNow => (MessageKind.TimeoutNow, 0),
-        _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
 }
