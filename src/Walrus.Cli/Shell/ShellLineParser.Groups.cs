@@ -1,5 +1,4 @@
 using Walrus.Cli.Commands;
-using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Settings;
 
 namespace Walrus.Cli.Shell;

@@ -1,5 +1,4 @@
 using Walrus.Cli.Import;
-using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Settings;
 using Walrus.Cli.Topics;
 
