@@ -131,11 +131,9 @@ public sealed class TempMount : IDisposable
     {
         try
         {
-            using Process process =
-                Process.Start(new ProcessStartInfo(command, arguments) { UseShellExecute = false, RedirectStandardError = true })!;
-            string error = process.StandardError.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode == 0 ? string.Empty : $"{command}: exit code {process.ExitCode}: {error}";
+            ProcessTextOutput result = Process.RunAndCaptureText(command, arguments);
+            int code = result.ExitStatus.ExitCode;
+            return code == 0 ? string.Empty : $"{command}: exit code {code}: {result.StandardError}";
         }
         catch (System.ComponentModel.Win32Exception e)
         {

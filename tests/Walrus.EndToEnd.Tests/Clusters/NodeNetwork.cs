@@ -71,13 +71,10 @@ internal sealed class NodeNetwork : IDisposable
 
     private static void Ip(string arguments)
     {
-        using Process process =
-            Process.Start(new ProcessStartInfo("ip", arguments.Split(' ')) { UseShellExecute = false, RedirectStandardError = true })!;
-        string error = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
+        ProcessTextOutput result = Process.RunAndCaptureText("ip", arguments.Split(' '));
+        if (result.ExitStatus.ExitCode != 0)
         {
-            throw new InvalidOperationException($"ip {arguments}: {error}");
+            throw new InvalidOperationException($"ip {arguments}: {result.StandardError}");
         }
     }
 

@@ -100,19 +100,13 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
 
     private static async Task RunAsync(string program, params IReadOnlyList<string> arguments)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync().WaitAsync(BuildMax);
-        if (process.ExitCode != 0)
+        using CancellationTokenSource timeout = new(BuildMax);
+        ProcessTextOutput result = await Process.RunAndCaptureTextAsync(program, arguments, timeout.Token);
+        if (result.ExitStatus.ExitCode != 0)
         {
             throw new InvalidOperationException(
-                $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}.\n{await output}{await errors}");
+                $"{program} {string.Join(' ', arguments)} ended with {result.ExitStatus.ExitCode}.\n"
+                    + $"{result.StandardOutput}{result.StandardError}");
         }
     }
 }

@@ -28,7 +28,8 @@ public static class BuiltProgram
 
     /// <summary>
     /// Returns the settings to start a program on the tests' runtime, with its three streams redirected. <paramref name="home"/> is its
-    /// home and working directory, so it leaves no files elsewhere. It inherits no variable that Walrus reads.
+    /// home and working directory, so it leaves no files elsewhere. It inherits no variable that Walrus reads, and ends
+    /// with this process.
     /// </summary>
     public static ProcessStartInfo StartInfo(string program, IEnumerable<string> arguments, string home)
     {
@@ -42,6 +43,11 @@ public static class BuiltProgram
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
         };
+        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
+        {
+            start.KillOnParentExit = true;
+        }
+
         foreach (string variable in start.Environment.Keys.Where(IsReadByWalrus).ToArray())
         {
             start.Environment.Remove(variable);
