@@ -110,8 +110,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             // Kafka settings could reject old records or replace their timestamps.
             await fill(topic);
             var name = NameOf(topic, request);
-            var own = await settings.ChooseAsync(topic, name, cancellationToken);
-            var restored = new RestoredTopicDocument(name, [], own, RestoredSettings.KeptOf(topic.Saved, own));
+            var preserved = KeptHistory.Preserve(request.Backup, topic, name, note);
+            var own = await settings.ChooseAsync(preserved, name, cancellationToken);
+            var restored = new RestoredTopicDocument(name, [], own, RestoredSettings.KeptOf(preserved.Saved, own));
             await SendAsync(new RestorePatch { Topic = restored }, cancellationToken);
             if (topic.Saved.IsSchedule && name == topic.Saved.Name)
             {

@@ -30,6 +30,10 @@ internal sealed record BackupManifest(
         ? []
         : ["an older walrus-cli wrote this backup, so it can hold only a part of a transaction: upgrade the backup job's walrus-cli"]);
 
+    /// <summary>True if the cluster had no log compaction, which exists from format level 2.</summary>
+    [JsonIgnore]
+    public bool PredatesCompaction => Cluster.Level < 2;
+
     /// <summary>The approximate number of records in all topics of the backup.</summary>
     [JsonIgnore]
     public long Entries => Topics.Sum(topic => topic.Entries);
