@@ -151,7 +151,7 @@ public sealed class OperatorCommandTests
             """;
         const string Reminder =
             "level 0, and every node supports format level 1: `walrus-cli cluster level 1` enables the new formats; "
-                + "until then you can downgrade";
+                + "until then you can return to a release of level 0";
         await using var broker = new FakeBroker
         {
             Answers = request => request == "CLUSTER" ? Upgraded : request == "LEVEL 1" ? "OK" : "ERR node 2 does not answer",
@@ -162,6 +162,9 @@ public sealed class OperatorCommandTests
         (await Run(broker, "cluster", "status")).Out.ShouldContain(Reminder);
         (await Run(broker, "cluster", "level", "1")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "cluster", "level", "2")).Out.ShouldBeEmpty();
+
+        broker.Answers = _ => Upgraded.Replace("removed", "alive", StringComparison.Ordinal);
+        (await Run(broker, "cluster", "level")).Out.ShouldMention("level 0", "node 2", "unreachable");
     }
 
     [Fact]
