@@ -44,6 +44,8 @@ internal static partial class PrintedCommands
         ("{user}", "shop"),
         ("{topic.Value[..^ScheduleSuffix.Length]}", "orders"),
         ("{topic}", "orders"),
+        ("{Topic}", "orders"),
+        ("{Policy}", "compact"),
         ("{existing.Name}", "orders.later"),
         ("{target.Name}", "orders"),
         ("{ScheduleNames.Target}", "walrus.schedule.target"),
