@@ -25,12 +25,12 @@ public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBr
     {
         await broker.AdministerAsync("users", "login-by", "admin", "certificate");
         string certificate = (await WalrusCli.RunAsync("certs", "client", broker.Certificates, "admin")).Trim();
-        string[] tls =
-            ["--addr", broker.Address, "--ca", broker.Authority, "--cert", certificate, "--key", Path.ChangeExtension(certificate, ".key")];
+        string key = Path.ChangeExtension(certificate, ".key");
+        string[] tls = ["--addr", broker.Address, "--ca", broker.Authority, "--cert", certificate, "--tls-key", key];
 
         await WalrusCli.RunAsync(["put", "logs", "a", .. tls]);
         await WalrusCli.RunAsync(["put", "--key", "customer-1", .. tls, "logs", "b"]);
-        await WalrusCli.RunAsync(["topics", "list", .. tls.Select(static word => word == "--key" ? "--tls-key" : word)]);
+        await WalrusCli.RunAsync(["topics", "list", .. tls]);
         await WalrusCli.RunAsync([.. tls, "put", "logs", "c", "-k", "customer-2"]);
 
         string records = await WalrusCli.RunAsync(["tail", "logs", "--output", "json", .. tls]);

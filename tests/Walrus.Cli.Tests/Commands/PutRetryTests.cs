@@ -9,7 +9,7 @@ public sealed class PutRetryTests
     [Fact]
     public async Task Put_AtABrokerThatDoesNotKnowHow_SaysSoAndStoresNothing()
     {
-        await using var broker = new FakeBroker();
+        await using var broker = new FakeBroker { Unsupported = ["PRODUCER"] };
         broker.Register("logs");
 
         var (code, _, error) = await OneShotTests.Run(broker, "put", "logs", "x", "--retry-for", "30s");

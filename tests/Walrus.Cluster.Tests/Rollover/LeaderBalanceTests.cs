@@ -34,11 +34,15 @@ public sealed class LeaderBalanceTests
     [Fact]
     public void Balancing_AfterANativePartitionRotatedHere_LeavesTheKafkaPartitions()
     {
-        Scene scene = Cluster([3, 2, 1], [1, 0, 0]);
+        Scene scene = Cluster([3, 2, 1], [0, 0, 1]);
+        _ = Check(scene, IsStable, static partition => !IsStable(partition, 0));
+        Leaderships(scene)[1].ShouldBe([1, 0, 0]);
 
-        Settle(scene, static (partition, _) => partition.Topic == new TopicId(1)).ShouldBe(1);
+        _ = Settle(scene, IsStable);
 
         Leaderships(scene)[0].ShouldBe([3, 2, 1]);
+
+        static bool IsStable(PartitionId partition, int node) => partition.Topic == new TopicId(1);
     }
 
     [Theory]
