@@ -72,6 +72,9 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
     private bool TakeInputs()
     {
         Inbox inbox = context.Inbox;
+
+        // A later request waits for the next round, so that a steady caller cannot keep the loop from its messages and ticks.
+        int requests = inbox.RequestCount;
         int taken = 0;
         while (taken < InputsAtOnceMax && inbox.TryTake(out Message? message))
         {
@@ -92,7 +95,7 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
             core.ReportUnreachable(node);
         }
 
-        while (taken < InputsAtOnceMax && inbox.TryTake(out HostRequest? request))
+        for (; requests > 0 && taken < InputsAtOnceMax && inbox.TryTake(out HostRequest? request); requests--)
         {
             taken++;
             _requests.Take(request);

@@ -33,6 +33,8 @@ internal sealed class Inbox
 
     public bool IsClosed => _isClosed;
 
+    public int RequestCount => _requests.Reader.Count;
+
     /// <summary>Returns false if the message was dropped because the queue is full or closed.</summary>
     public bool TryAdd(Message message)
     {
