@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Cli.Settings;
 
-/// <summary>Parses every duration of the CLI: parts with units, such as <c>1.5s</c> or <c>1h30m</c>, or ISO 8601, such as <c>PT5M</c>.</summary>
+/// <summary>Parses every duration of the CLI, such as <c>1.5s</c>, <c>1h30m</c> or the ISO 8601 form <c>PT5M</c>.</summary>
 internal static partial class DurationText
 {
     /// <summary>Nineteen digits keep the sum of all parts within a decimal.</summary>

@@ -50,7 +50,7 @@ public sealed class SettingsParserTests
     [InlineData("segment_bytes=9223372036854775807KiB", "segment_bytes: '9223372036854775807KiB'", "size")]
     [InlineData("segment_bytes=1048577TiB", "segment_bytes", "from 1")]
     [InlineData("retention_age=7", "retention_age: '7'", "time")]
-    [InlineData("retention_age=1.5h", "retention_age: '1.5h'", "time")]
+    [InlineData("retention_age=1,5h", "retention_age: '1,5h'", "time")]
     [InlineData("retention_age=36526d", "retention_age: '36526d'", "time")]
     [InlineData("retention_bytes=-1", "retention_bytes: '-1'", "size")]
     public void Parse_Mistake_SaysWhatToDo(string words, params string[] terms)
