@@ -14,10 +14,19 @@ internal sealed class GzipCodec : ICodec
     /// <summary>Java's decoder recurses for each empty member, so thousands of them overflow a consumer's stack.</summary>
     private const int EmptyMembersMax = 16;
 
+    private const int EmptyMemberBytes = 20;
+    private const int FlagsAt = 3;
+
     /// <inheritdoc/>
     public CompressionCode Code => CompressionCode.Gzip;
 
     private static ReadOnlySpan<byte> Magic => [0x1F, 0x8B];
+
+    /// <summary>The magic bytes, and the method deflate.</summary>
+    private static ReadOnlySpan<byte> DeflateMagic => [0x1F, 0x8B, 8];
+
+    /// <summary>An empty deflate stream, and its trailer.</summary>
+    private static ReadOnlySpan<byte> EmptyContent => [3, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     /// <inheritdoc/>
     public int Compress(ReadOnlySpan<byte> plain, Span<byte> into, int level) =>
@@ -30,6 +39,7 @@ internal sealed class GzipCodec : ICodec
     public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
+        compressed = TrimEmptyMembers(compressed, int.MaxValue);
         if (compressed.Length < BytesMin || !compressed.StartsWith(Magic))
         {
             return DecompressStatus.Damaged;
@@ -37,45 +47,40 @@ internal sealed class GzipCodec : ICodec
 
         using GZipDecoder decoder = new();
         ReadOnlySpan<byte> rest = compressed;
-        int contentEnd = compressed.Length;
         OperationStatus status = OperationStatus.Done;
         while (status == OperationStatus.Done && rest.StartsWith(Magic))
         {
             status = ReadMember(decoder, ref rest, into[written..], out int memberBytes);
             written += memberBytes;
-            contentEnd = memberBytes > 0 ? compressed.Length - rest.Length : contentEnd;
         }
 
-        if (status is OperationStatus.DestinationTooSmall or OperationStatus.InvalidData)
-        {
-            return FailureOf(status);
-        }
-
-        bool hasOnlyMembers = status == OperationStatus.Done && rest.IsEmpty;
-        return written == SizeAtEnd(hasOnlyMembers ? compressed[..contentEnd] : compressed)
-            ? DecompressStatus.Done
-            : DecompressStatus.Damaged;
+        return StatusOf(status, isIntact: status != OperationStatus.InvalidData && written == SizeAtEnd(compressed));
     }
 
     /// <summary>librdkafka reads only the first member, and silently skips the records of the others.</summary>
     public DecompressStatus DecompressStrictly(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         using GZipDecoder decoder = new();
-        OperationStatus status = ReadMember(decoder, ref compressed, into, out written);
-        if (status != OperationStatus.Done)
-        {
-            return FailureOf(status);
-        }
+        ReadOnlySpan<byte> rest = TrimEmptyMembers(compressed, EmptyMembersMax);
+        OperationStatus status = ReadMember(decoder, ref rest, into, out written);
+        return StatusOf(status, isIntact: status == OperationStatus.Done && rest.IsEmpty);
+    }
 
-        for (int count = 0; count < EmptyMembersMax && !compressed.IsEmpty; count++)
+    /// <summary>Removes the members without content or optional header fields that follow the last records.</summary>
+    private static ReadOnlySpan<byte> TrimEmptyMembers(ReadOnlySpan<byte> members, int countMax)
+    {
+        for (int count = 0; count < countMax && members.Length > EmptyMemberBytes; count++)
         {
-            if (ReadMember(decoder, ref compressed, [], out _) != OperationStatus.Done)
+            ReadOnlySpan<byte> last = members[^EmptyMemberBytes..];
+            if (!last.StartsWith(DeflateMagic) || last[FlagsAt] > 1 || !last.EndsWith(EmptyContent))
             {
-                return DecompressStatus.Damaged;
+                break;
             }
+
+            members = members[..^EmptyMemberBytes];
         }
 
-        return compressed.IsEmpty ? DecompressStatus.Done : DecompressStatus.Damaged;
+        return members;
     }
 
     /// <summary>Decompresses one member, and advances <paramref name="rest"/> past it.</summary>
@@ -96,8 +101,15 @@ internal sealed class GzipCodec : ICodec
         return excess > 0 ? OperationStatus.DestinationTooSmall : status;
     }
 
-    private static DecompressStatus FailureOf(OperationStatus status) =>
-        status == OperationStatus.DestinationTooSmall ? DecompressStatus.TooSmall : DecompressStatus.Damaged;
+    private static DecompressStatus StatusOf(OperationStatus status, bool isIntact)
+    {
+        if (status == OperationStatus.DestinationTooSmall)
+        {
+            return DecompressStatus.TooSmall;
+        }
+
+        return isIntact ? DecompressStatus.Done : DecompressStatus.Damaged;
+    }
 
     private static uint SizeAtEnd(ReadOnlySpan<byte> members) => BinaryPrimitives.ReadUInt32LittleEndian(members[^sizeof(uint)..]);
 }
