@@ -53,8 +53,7 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
         await File.WriteAllTextAsync(Path.Combine(project, $"{assemblyName}.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
-                <RollForward>Major</RollForward>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <RestoreAdditionalProjectSources>../feed</RestoreAdditionalProjectSources>
