@@ -39,23 +39,29 @@ internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDec
             return take;
         }
 
-        Offset from = take.To;
-        Offset to = take.From;
+        // Only a batch that is left out shrinks the range. The offset gaps within a piece are no losses.
+        Take whole = take;
         foreach ((BatchHeader header, _, _, Offset next) in Walk(take.Piece))
         {
-            bool begins = header.BaseOffset >= take.From || (beginsWhole && next > take.From);
-            bool isDivisible = take.Piece.Slots is null
-                && next > take.From
-                && header.BaseOffset < take.To
-                && (!header.IsCompressed || decompressor.CanInflate(header));
-            if (isDivisible || (begins && next <= take.To))
+            bool overlaps = next > take.From && header.BaseOffset < take.To;
+            bool isDivisible = take.Piece.Slots is null && (!header.IsCompressed || decompressor.CanInflate(header));
+            if (!overlaps || isDivisible)
             {
-                from = Offset.Min(from, Offset.Max(header.BaseOffset, take.From));
-                to = Offset.Max(to, Offset.Min(next, take.To));
+                continue;
+            }
+
+            if (header.BaseOffset < take.From && !beginsWhole)
+            {
+                whole = whole with { From = next };
+            }
+
+            if (next > take.To)
+            {
+                whole = whole with { To = header.BaseOffset };
             }
         }
 
-        return take with { From = beginsWhole && from < to ? take.From : from, To = to };
+        return whole;
     }
 
     /// <inheritdoc/>
