@@ -29,8 +29,9 @@ COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -pr
 
 CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
 
-.PHONY: help build compile test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
-    release audit soak fuzz accept-api accept-baseline accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
+.PHONY: help build compile test test-quick test-all analyze run bench bench-cluster bench-limits pack standalone simulate \
+    simulate-cluster spec screenshots release audit soak fuzz accept-api accept-baseline accept-docs accept-manifest \
+    clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-24s %s\n", $$1, $$2 }' '$(ROOT)/Makefile'
@@ -46,13 +47,13 @@ build: ## Builds out/walrus and out/walrus-cli (Release)
 compile: ## Builds and analyzes all projects, tests included
 	@DOTNET_gcConcurrent=0 $(COMPILE) '$(ROOT)/Walrus.slnx'
 
-test: ## Builds, analyzes and runs all tests except the long ones; ARGS go to dotnet test
+test: ## Builds, analyzes and runs all tests except the long ones; ARGS='--filter TEXT' selects tests
 	@DOTNET='$(DOTNET)' CONFIGURATION='$(CONFIGURATION)' '$(ROOT)/eng/run-tests' $(ARGS)
 
 test-quick: ## Runs the in-process tests
 	@WALRUS_RUN=quick '$(ROOT)/eng/run-tests' $(ARGS)
 
-test-all: ## Runs the long tests that have not passed on these sources (several hours); ARGS selects parts
+test-all: ## Runs the proof: every test at full size; ARGS selects other lanes or parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
 
 soak: ## Runs every feature on five nodes with faults, as root; ARGS are the minutes (90) and a seed
@@ -78,6 +79,9 @@ bench: ## Runs the benchmarks (Release); ARGS go to them
 
 bench-cluster: ## Runs walrus-cli bench ARGS against three temporary nodes
 	@'$(ROOT)/eng/bench-cluster' $(ARGS)
+
+bench-limits: ## Runs the measurements that fail above a time limit, such as that of a failover
+	@'$(ROOT)/eng/bench-limits'
 
 pack: ## Writes the NuGet packages of the libraries and tools to out/packages (Release)
 	@rm -rf '$(OUT)/packages'
@@ -123,11 +127,11 @@ cluster-down: ## Stops them; the data stays, CLEAN=1 removes it
 cluster-logs: ## Follows their logs
 	@'$(ROOT)/eng/cluster' logs
 
-cluster-test: ## Runs all end-to-end tests at full size
-	@'$(ROOT)/eng/cluster-tests' all $(ARGS)
+cluster-test: ## Runs the tests of clusters under load and faults, at full size and with time limits
+	@'$(ROOT)/eng/cluster-tests' all
 
 $(CLUSTER_TESTS): cluster-test-%:
-	@'$(ROOT)/eng/cluster-tests' $* $(ARGS)
+	@'$(ROOT)/eng/cluster-tests' $*
 
 screenshots: ## Updates the screenshots of the console; needs Chromium
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Console.Tests'

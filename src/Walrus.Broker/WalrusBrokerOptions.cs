@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.ObjectStorage;
 using Walrus.Peers;
 using Walrus.Storage;
@@ -128,7 +129,7 @@ public sealed record WalrusBrokerOptions
             throw new ArgumentException($"Join: '{Join}' is not a valid address; use HOST:PORT, such as 127.0.0.1:6000.");
         }
 
-        if (Rack is not null && !Cluster.NodeMetadata.IsName(Rack))
+        if (Rack is not null && !NodeMetadata.IsName(Rack))
         {
             throw new ArgumentException(
                 $"Rack: '{Rack}' is not a valid rack; use 1 to {NodeMetadata.NodeNameCharsMax} printable ASCII characters without spaces.");

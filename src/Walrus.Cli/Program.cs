@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Spectre.Console;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Shell;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli;
@@ -28,7 +27,7 @@ internal static class Program
             TimeProvider.System,
             StandardStreams.HistoryPath(),
             interrupts,
-            options => new RadLineSource(Terminal(options.Colours), options))
+            options => new LineEditor(AnsiConsole.Console, options))
         {
             Environment = Environment.GetEnvironmentVariable,
             AskSecret = StandardStreams.AskSecret,
@@ -36,10 +35,4 @@ internal static class Program
         };
         return await RootCommands.RunAsync(args, context, interrupts.Program);
     }
-
-    private static IAnsiConsole Terminal(bool colours) => AnsiConsole.Create(new AnsiConsoleSettings
-    {
-        Ansi = AnsiSupport.Detect,
-        ColorSystem = colours ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
-    });
 }

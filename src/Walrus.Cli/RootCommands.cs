@@ -2,12 +2,22 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Walrus.Cli.Access;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Backups;
+using Walrus.Cli.Bench;
+using Walrus.Cli.Cluster;
 using Walrus.Cli.Common;
+using Walrus.Cli.Export;
+using Walrus.Cli.Groups;
+using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Inspect;
+using Walrus.Cli.Mirror;
+using Walrus.Cli.Records;
+using Walrus.Cli.Schemas;
 using Walrus.Cli.Shell;
 using Walrus.Cli.Terminal;
+using Walrus.Cli.Topics;
+using Walrus.Cli.Transactions;
 
 namespace Walrus.Cli;
 

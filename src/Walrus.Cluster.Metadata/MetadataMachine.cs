@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The metadata state machine of one node. Commands are applied sequentially, and any thread may read <see cref="State"/> without a lock.

@@ -7,7 +7,7 @@ using Walrus.Testing;
 namespace Walrus.Broker.Tests;
 
 /// <summary>What goes wrong with backups: each is one plain line, and nothing of the good ones is lost.</summary>
-public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
+public sealed class BackupFailureTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
     private WalrusBroker _broker = null!;
@@ -17,7 +17,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
     /// <summary>The only file with entries.</summary>
     private string Entries => Directory.EnumerateFiles(Target, "*.segment", SearchOption.AllDirectories).ShouldHaveSingleItem();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync();
         await using WalrusClient client = new(new WalrusClientOptions { Address = _broker.Address });
@@ -26,9 +26,11 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         await BackupAsync(Target);
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _broker.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [Fact]
     public async Task Verify_OfADamagedBackup_NamesTheFileAndWhatIsInIt()
@@ -125,11 +127,11 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Backup_ToAFullDisk_SaysSoAndKeepsTheEarlierOne()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=1m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         string target = Path.Combine(mount.Path, "backups");
         await BackupAsync(target);
         await using WalrusClient client = new(new WalrusClientOptions { Address = _broker.Address });

@@ -9,25 +9,24 @@ using static Walrus.Broker.Tests.Outages.WireCluster;
 namespace Walrus.Broker.Tests;
 
 /// <summary>The newest request versions, and the creation of topics. The expected errors are those of Apache Kafka 4.4.0.</summary>
-public sealed class KafkaVersionTests : IAsyncLifetime, IDisposable
+public sealed class KafkaVersionTests : IAsyncLifetime
 {
     private readonly TempDirectory _data = new();
     private NodeProcess _node = null!;
     private KafkaLine _line = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeProcess.StartAsync(new NodeSettings(_data.File("first")) { Flags = ["--tier", _data.File("tier")] });
         _line = await KafkaLine.ConnectAsync(_node.Client);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _line.Dispose();
         await _node.DisposeAsync();
+        _data.Dispose();
     }
-
-    public void Dispose() => _data.Dispose();
 
     [Fact]
     public async Task NewestVersions_OnOneNode_AnswerAsKafkaDoes()

@@ -9,14 +9,14 @@ using static Walrus.Broker.Tests.Outages.WireCluster;
 namespace Walrus.Broker.Tests;
 
 /// <summary>The quota is one byte per second, so a request that is throttled by mistake waits for longer than the test does.</summary>
-public sealed class QuotaTests : IAsyncLifetime, IAsyncDisposable
+public sealed class QuotaTests : IAsyncLifetime
 {
     private const string Password = "password";
 
     private WalrusBroker _broker = null!;
     private WalrusClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { AdminPassword = Password });
         _client = new(new WalrusClientOptions { Address = _broker.Address, Security = new() { User = "admin", Password = Password } });
@@ -24,8 +24,6 @@ public sealed class QuotaTests : IAsyncLifetime, IAsyncDisposable
         await _client.PutAsync(Topic, new string('a', 3_000));
         await _client.PutAsync(Topic, new string('b', 3_000));
     }
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

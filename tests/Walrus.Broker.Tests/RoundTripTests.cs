@@ -49,8 +49,8 @@ public sealed class RoundTripTests(RoundTripTests.SharedBroker shared) : IClassF
     {
         public WalrusBroker Broker { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Broker = await WalrusBroker.StartAsync();
+        public async ValueTask InitializeAsync() => Broker = await WalrusBroker.StartAsync();
 
-        public async Task DisposeAsync() => await Broker.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
     }
 }

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Tests;
 /// A broker with TLS, made with <c>walrus-cli</c> as an operator does it. The user <c>shop</c> may use the topics <c>orders…</c> with the
 /// group <c>billing</c>; <c>crawler</c> may write to them, <see cref="CrawlerBytesMax"/> in a second.
 /// </summary>
-public sealed class SecureBroker : IAsyncLifetime, IDisposable
+public sealed class SecureBroker : IAsyncLifetime
 {
     /// <summary>How much <c>crawler</c> may send in a second.</summary>
     public const int CrawlerBytesMax = 100_000;
@@ -26,7 +26,7 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
 
     public string Authority => Path.Combine(Certificates, "ca.crt");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await WalrusCli.RunAsync("certs", "new", Certificates, "--node", "1=localhost");
         _broker = await WalrusBroker.StartAsync(
@@ -46,9 +46,11 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
         await WalrusCli.RunAsync(Encoding.UTF8.GetBytes(script), AsAdministrator([]));
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
-
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _broker.DisposeAsync();
+        _folder.Dispose();
+    }
 
     public Task<string> AdministerAsync(params string[] arguments) => WalrusCli.RunAsync(AsAdministrator(arguments));
 

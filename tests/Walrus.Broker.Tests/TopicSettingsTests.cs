@@ -7,7 +7,7 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
-public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
+public sealed class TopicSettingsTests : IAsyncLifetime
 {
     private static readonly SettingsPatch OneHour = new() { RetentionAge = new(TimeSpan.FromHours(1)) };
 
@@ -15,20 +15,19 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
     private WalrusClient _client = null!;
     private IAdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync();
         _client = new WalrusClient(new WalrusClientOptions { Address = _broker.Address });
         _admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = _broker.Address }).Build();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _broker.DisposeAsync();
+        _admin.Dispose();
     }
-
-    public void Dispose() => _admin.Dispose();
 
     [Fact]
     public async Task Retention_SetToTheValueOfTheDefault_StaysWhileTheOtherLimitFollowsTheDefault()

@@ -50,11 +50,11 @@ public sealed class WindowsTests : IDisposable
         Directory.Delete(broker.DataDirectory, recursive: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Start_OnANetworkShare_KeepsRecords()
     {
         string share = $@"\\localhost\{_folder.Path[0]}${_folder.Path[2..]}";
-        Skip.IfNot(Directory.Exists(share), "Needs access to the drive's administrative share.");
+        Assert.SkipUnless(Directory.Exists(share), "Needs access to the drive's administrative share.");
 
         await PutAsync(Path.Combine(share, "data"));
 

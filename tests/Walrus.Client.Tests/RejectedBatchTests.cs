@@ -41,6 +41,12 @@ public sealed class RejectedBatchTests
         ProducerBroker broker = new();
         broker.Answering = response =>
         {
+            // The producer may send the records in several batches.
+            if (!broker.Entries().Contains("!2"))
+            {
+                return response;
+            }
+
             broker.Instead = RejectInvalid;
             broker.Answering = static later => later;
             return Lost;

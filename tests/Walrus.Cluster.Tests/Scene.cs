@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Simulation.Cluster;
 
 namespace Walrus.Cluster.Tests;

@@ -4,12 +4,12 @@ namespace Walrus.Console.Tests;
 [Collection(SceneCollection.Name)]
 public sealed class ConsoleTests(Scene scene)
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false, 1280, 390)]
     [InlineData(true, 390, 1280)]
     public async Task Pages_InLightAndDarkOnScreensAndPhones_FitAndHaveNoBarriers(bool isDark, int width, int otherWidth)
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.TakeBatchAsync("orders", "billing", 10);
         await using Visitor visitor = await scene.VisitAsync("/", isDark: isDark, width: width);
         foreach ((string path, string sign) in new[]
@@ -35,10 +35,10 @@ public sealed class ConsoleTests(Scene scene)
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cluster_WithAHungDiskZonesAndBalancing_ShowsEach()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await using Visitor visitor = await scene.VisitAsync("/");
         await visitor.Page.EvaluateExpressionOnNewDocumentAsync("""
             const parse = JSON.parse;
@@ -63,10 +63,10 @@ public sealed class ConsoleTests(Scene scene)
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cluster_WhenANodeIsKilled_SaysSo_AndWhenItIsBackThatAllIsWell()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await using Visitor visitor = await scene.VisitAsync("/");
         await visitor.SeesAsync("All segments are fully replicated");
 
@@ -86,10 +86,10 @@ public sealed class ConsoleTests(Scene scene)
         await scene.Cluster.WaitForCopiesAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Page_WhenItsOwnNodeStartsAgain_GoesOnByItself()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await using Visitor visitor = await scene.VisitAsync("/topics", node: 2);
         await visitor.SeesAsync("orders");
 
@@ -102,11 +102,11 @@ public sealed class ConsoleTests(Scene scene)
         await scene.Cluster.WaitForCopiesAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Topics_WithoutAMajority_ShowThatTheListMayBeIncomplete()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await using Visitor visitor = await scene.VisitAsync("/topics", node: 1);
         await visitor.SeesAsync("orders");
 
@@ -117,10 +117,10 @@ public sealed class ConsoleTests(Scene scene)
         await scene.Cluster.WaitForCopiesAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Messages_OfAnyTextAndTopicsOfAnyName_AreShownAsTheyAre()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         const string Markup = "<script>alert(1)</script><img src=x onerror=alert(2)>";
         foreach (string topic in new[] { "a/b", "тема", "<b>bold</b>" })
         {
@@ -135,10 +135,10 @@ public sealed class ConsoleTests(Scene scene)
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task CompactedTopic_CompactedOnRequest_ShowsThePassAndTheRemainingRecord()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.CreateTopicAsync("prices", settings: new Protocol.SettingsPatch().WithConfig("cleanup.policy", "compact"));
         await scene.Client.PutAsync("prices", new Client.EntryData("outdated") { Key = "herring"u8.ToArray() });
         await scene.Client.PutAsync("prices", new Client.EntryData("current") { Key = "herring"u8.ToArray() });
@@ -156,10 +156,10 @@ public sealed class ConsoleTests(Scene scene)
         (await visitor.TextAsync()).ShouldNotContain("outdated");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Search_ForAText_FindsTheMessage()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.PutAsync("payments", "needle in a haystack");
         await using Visitor visitor = await scene.VisitAsync("/messages?topic=payments&from=start&contains=needle");
         await visitor.SeesAsync("1 found");
@@ -168,10 +168,10 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("6e 65 65 64 6c 65");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Group_ByKeyboardAlone_IsMovedToTheEnd()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.TakeBatchAsync("orders", "slow", 1);
         await using Visitor visitor = await scene.VisitAsync("/");
         await visitor.SeesAsync("Busiest topics");

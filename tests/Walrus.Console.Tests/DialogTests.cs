@@ -14,10 +14,10 @@ public sealed class DialogTests(Scene scene)
         }
         """;
 
-    [SkippableFact]
+    [Fact]
     public async Task Dialog_OpenedBeforeTheResponseToTheLastOne_StaysOpen()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.RegisterAsync("dialogs");
         await using Visitor visitor = await scene.VisitAsync("/messages?topic=dialogs");
         await visitor.ClickAsync("button", "New record");

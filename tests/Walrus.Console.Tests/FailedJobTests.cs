@@ -19,20 +19,20 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
 
     private WalrusClient Client { get; set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { HttpPort = 0 });
         Client = new WalrusClient(new WalrusClientOptions { Address = _broker.Address });
         await Client.CreateQueueAsync("jobs", "workers");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await _broker.DisposeAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Letter_FoundFromTheHomePage_IsEditedAndRetried()
     {
         await RejectAsync($"no total in {Markup}", new WalrusRecord("order-1", Markup));
@@ -53,7 +53,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         (await _broker.TestKit.WaitForRecordsAsync("jobs", count: 2))[1].Key.ShouldBe("order-1");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task SendAgain_OnALetterWithASchema_RetriesItEncoded()
     {
         const string Schema = """{"type":"record","name":"Job","fields":[{"name":"total","type":"int"}]}""";
@@ -71,7 +71,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("This letter was already retried or discarded");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Letters_ByReasonSelectionAndKey_AreClosedWithoutLaterOnes()
     {
         await RejectAsync("order 17 is a test", new WalrusRecord("a", "1"), new WalrusRecord("b", "2"));
@@ -105,7 +105,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("order 18 is a test");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Letters_BeyondTheFirstRead_ArePaged()
     {
         await Client.CreatePartitionsAsync("workers.dead", 2);
@@ -125,7 +125,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync($"[aria-label='Select letter {last.Partition}:{last.Offset}']", "");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task BlockedKey_InItsBackoff_IsRetriedAndThenDeadLettered()
     {
         await Client.ConfigureGroupAsync(
@@ -147,7 +147,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         (await ReceiveAsync()).ShouldHaveSingleItem().Data.Text.ShouldBe("second");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Queue_PausedAndResumed_DeliversOnlyAfterwards()
     {
         await using Visitor visitor = await VisitAsync("/groups?name=workers");
@@ -163,7 +163,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         (await ReceiveAsync()).ShouldHaveSingleItem().Data.Text.ShouldBe("waits");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task UnfinishedRecords_NearRetentionAndThenDeleted_AreReported()
     {
         WalrusRecord old = new("a", "job") { Timestamp = TimeProvider.System.GetUtcNow().AddMinutes(-50) };
@@ -181,7 +181,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("Group workers has lost 2 unfinished records of jobs");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task DeleteDialog_OfATopicWithOpenLettersOrScheduledRecords_Warns()
     {
         await RejectAsync("timeout", new WalrusRecord("a", "1"));
@@ -240,7 +240,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
 
     private Task<Visitor> VisitAsync(string path)
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         return scene.VisitAsync(_broker.HttpAddress!, path);
     }
 }

@@ -17,19 +17,19 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
 
     private WalrusClient Client { get; set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { HttpPort = 0, Topics = [new("catches")] });
         Client = new WalrusClient(new WalrusClientOptions { Address = _broker.Address });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await _broker.DisposeAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Subject_InTheConsole_IsRegisteredComparedConfiguredAndDeleted()
     {
         await using Visitor visitor = await VisitAsync("/registry");
@@ -59,7 +59,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         (await Client.ListSubjectsAsync()).Subjects[0].Versions.ShouldBe([new(1, 1, Deleted: true), new(2, 2)]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Record_EditedOrNew_IsEncodedWithItsSchema()
     {
         await Client.RegisterSchemaAsync(new("catches-value", new("AVRO", System.Text.Encoding.UTF8.GetBytes(Weight), [])));
@@ -86,7 +86,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Topic_CreatedWithSettings_IsProtectedButItsRecordsCanBeDeleted()
     {
         await using Visitor visitor = await VisitAsync("/topics");
@@ -111,7 +111,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         (topic.Settings.RetentionAge, topic.Configs!["segment.ms"], topic.Partitions[0].Start).ShouldBe((604_800_000, "3600000", 2));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Group_ShiftedToAnOpenTransaction_LinksToIt()
     {
         await _broker.TestKit.SeedAsync("catches", "a", "b");
@@ -135,7 +135,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("Ongoing");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task DeadLetters_OfAQueue_AreRepublishedByTheRetryButton()
     {
         await Client.CreateTopicAsync("spoiled", 1, new SettingsPatch().WithConfig("errors.deadletterqueue.group.enable", "true"));
@@ -158,7 +158,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         (await Client.ReceiveBatchAsync("catches", "scales", 2)).ShouldHaveSingleItem().Data.Text.ShouldBe("rejected");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task OrderedQueue_WithAHeldKey_ShowsWhatWaitsBehindIt()
     {
         await Client.ConfigureGroupAsync("scales", new Dictionary<string, string?> { ["walrus.share.order"] = "key" });
@@ -172,7 +172,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.ReviewAsync("ordered", "2 behind offset 0 (delivery count 1)");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task ScheduleTopic_ThatIsPaused_ShowsWhatIsPendingAndOverdue()
     {
         await Client.RegisterAsync("catches");
@@ -188,7 +188,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
 
     private Task<Visitor> VisitAsync(string path)
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         return scene.VisitAsync(_broker.HttpAddress!, path);
     }
 }

@@ -12,10 +12,10 @@ namespace Walrus.Console.Tests;
 [Collection(SceneCollection.Name)]
 public sealed class KafkaTrafficTests(Scene scene)
 {
-    [SkippableFact]
+    [Fact]
     public async Task Cli_OnKafkaTraffic_ManagesTopicsRecordsAndGroups()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using KafkaShop shop = new(scene.Cluster.BootstrapServers, "by-cli");
         await CliAsync("topics create by-cli -p 3 -r 3 retention.ms=36500d max.message.bytes=2MiB");
         (await FailAsync("topics create by-cli")).ShouldContain(ErrorTexts.TopicExists);
@@ -44,10 +44,10 @@ public sealed class KafkaTrafficTests(Scene scene)
         await Wait.UntilAsync(() => shop.CountPartitions() == 5);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Console_OnKafkaTraffic_ManagesTopicsRecordsGroupsAndUsers()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using KafkaShop shop = new(scene.Cluster.BootstrapServers, "by-console");
         await using Visitor visitor = await scene.VisitAsync("/topics");
         await visitor.ClickAsync("button", "New topic");
@@ -91,12 +91,12 @@ public sealed class KafkaTrafficTests(Scene scene)
         await visitor.SeesAsync("0 grants");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("murmur2", Confluent.Kafka.Partitioner.Murmur2Random)]
     [InlineData("crc32", Confluent.Kafka.Partitioner.ConsistentRandom)]
     public async Task Partitioner_OfTheTopic_PlacesKeysLikeTheKafkaClient(string name, Confluent.Kafka.Partitioner same)
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using KafkaShop shop = new(scene.Cluster.BootstrapServers, name);
         await CliAsync($"topics create {name} -p 7 partitioner={name}");
         string[] keys = [.. Enumerable.Range(1, 24).Select(static length => "Größe 42, überall gleich"[..length])];

@@ -8,10 +8,10 @@ public sealed class ListTests(Scene scene)
 {
     private const string FirstRow = "name => document.querySelector('td a')?.innerText === name";
 
-    [SkippableFact]
+    [Fact]
     public async Task Groups_OnSeveralPages_AreAllCountedAndKeepTheirViewInTheUrl()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         string suffix = new('x', 80);
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { HttpPort = 0, Topics = [new("orders"), new("returns")] });
         await using WalrusConnection walrus = new(broker.Address);
@@ -34,10 +34,10 @@ public sealed class ListTests(Scene scene)
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Topics_SortedAndFiltered_LeadToTheirGrants()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { HttpPort = 0, Topics = [new("idle"), new("large")] });
         await using WalrusConnection walrus = new(broker.Address);
         await broker.TestKit.SeedAsync("large", "herring");

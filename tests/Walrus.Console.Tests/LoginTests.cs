@@ -12,14 +12,14 @@ namespace Walrus.Console.Tests;
 public sealed class LoginTests(Scene scene)
 {
     /// <summary>Making them takes longer than looking at them: the gate of every change has fewer.</summary>
-    private static readonly int Topics = Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? 2_000 : 250;
+    private static readonly int Topics = Sizes.AreFull ? 2_000 : 250;
 
     private const string Password = "a long password";
 
-    [SkippableFact]
+    [Fact]
     public async Task Console_OfThousandsOfTopics_ShowsThemToWhomLogsIn()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using TempDirectory folder = new();
         NodeOptions options = new WalrusBrokerOptions { AdminPassword = Password }.ToNodeOptions(folder.File("data"));
         await using NodeHost node = await NodeHost.StartAsync(

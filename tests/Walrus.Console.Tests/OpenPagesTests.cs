@@ -5,7 +5,6 @@ using Walrus.Broker.Hosting;
 using Walrus.Client;
 using Walrus.Storage;
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.Console.Tests;
 

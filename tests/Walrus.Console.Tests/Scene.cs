@@ -9,7 +9,7 @@ namespace Walrus.Console.Tests;
 /// <summary>
 /// Three nodes with something in them, and a browser to look at them: for all tests together, which leave the cluster whole.
 /// </summary>
-public sealed class Scene : IAsyncLifetime, IDisposable
+public sealed class Scene : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
     private IBrowser? _browser;
@@ -20,7 +20,7 @@ public sealed class Scene : IAsyncLifetime, IDisposable
     /// <summary>A client of all nodes.</summary>
     internal WalrusClient Client { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Browser.Missing is not null)
         {
@@ -48,7 +48,7 @@ public sealed class Scene : IAsyncLifetime, IDisposable
         _browser = await browser;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_browser is not null)
         {
@@ -56,9 +56,9 @@ public sealed class Scene : IAsyncLifetime, IDisposable
             await Client.DisposeAsync();
             await Cluster.DisposeAsync();
         }
-    }
 
-    public void Dispose() => _folder.Dispose();
+        _folder.Dispose();
+    }
 
     /// <summary>Opens a page with a profile of its own.</summary>
     internal async Task<Visitor> VisitAsync(Uri console, string path, bool isDark = false, int width = 1280) =>

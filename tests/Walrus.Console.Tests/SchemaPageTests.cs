@@ -5,10 +5,10 @@ namespace Walrus.Console.Tests;
 [Collection(SceneCollection.Name)]
 public sealed class SchemaPageTests(Scene scene)
 {
-    [SkippableFact]
+    [Fact]
     public async Task Console_RecordWithASchema_IsDecodedAndLinksToIt()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using HttpClient http = new() { BaseAddress = scene.Cluster.HttpAddressOf(1) };
         const string Schema = """{"type":"record","name":"Catch","doc":"<b>text</b>","fields":[{"name":"weight","type":"int"}]}""";
         using HttpResponseMessage registered =

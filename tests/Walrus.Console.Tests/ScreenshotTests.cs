@@ -14,10 +14,10 @@ public sealed class ScreenshotTests(Scene scene)
     /// <summary>Where <c>make screenshots</c> wants the pictures, or null in a test run.</summary>
     public static string? Folder => Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
-    [SkippableFact]
+    [Fact]
     public async Task Screenshots_OfTheReadme_AreSmall()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         using TempDirectory own = new();
         string? readme = Folder;
         if (readme is not null)

@@ -20,10 +20,10 @@ public sealed class SendAgainTests(Scene scene)
         Convert.ToBase64String("null"u8),
     ];
 
-    [SkippableFact]
+    [Fact]
     public async Task SendAgain_WithoutEdits_CopiesEveryByteAndThePartition()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.RegisterAsync("resent", partitions: 3);
         using HttpClient http = new() { BaseAddress = scene.Cluster.HttpAddressOf(1) };
         Uri entries = new("/api/v1/topics/resent/entries?partition=2", UriKind.Relative);

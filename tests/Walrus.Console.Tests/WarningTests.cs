@@ -16,10 +16,10 @@ public sealed class WarningTests(Scene scene)
         }
         """;
 
-    [SkippableFact]
+    [Fact]
     public async Task Pages_WithAnOpenTransaction_ShowItsOffsetAndExactProducerId()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await scene.Client.RegisterAsync("undecided");
         ProducerConfig config = new() { BootstrapServers = scene.Cluster.BootstrapServers, TransactionalId = "undecided" };
         config.TransactionTimeoutMs = 600_000;
@@ -38,10 +38,10 @@ public sealed class WarningTests(Scene scene)
         producer.AbortTransaction(Wait.Timeout);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Forms_WithDoubtfulInput_ReportIt()
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         await OlderTopic.CreateAsync(scene.Cluster.AddressOf(1), "doubts");
         await using Visitor visitor = await scene.VisitAsync("/topics?name=doubts");
         await visitor.ClickAsync("button", "Settings");

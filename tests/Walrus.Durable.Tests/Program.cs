@@ -2,6 +2,7 @@ using System.Globalization;
 using Confluent.Kafka;
 using Walrus.Cluster;
 using Walrus.Durable.Kafka;
+using Xunit.Runner.InProc.SystemConsole;
 
 namespace Walrus.Durable.Tests;
 
@@ -17,9 +18,20 @@ internal static class Program
     /// </summary>
     private static readonly TimeSpan LateMax = ClusterTimeouts.RouteWaitMax + TimeSpan.FromSeconds(2);
 
-    public static Task Main(string[] arguments) => arguments is ["mock"]
-        ? MockAsync()
-        : PutAsync(arguments[0], arguments[1], arguments[2], long.Parse(arguments[3], CultureInfo.InvariantCulture));
+    public static async Task<int> Main(string[] arguments)
+    {
+        switch (arguments)
+        {
+            case ["mock"]:
+                await MockAsync();
+                return 0;
+            case ["walrus" or "kafka", string address, string directory, string count]:
+                await PutAsync(arguments[0], address, directory, long.Parse(count, CultureInfo.InvariantCulture));
+                return 0;
+            default:
+                return await ConsoleRunner.Run(arguments);
+        }
+    }
 
     /// <summary>Goes on where the one before was killed, and ends when everything has arrived.</summary>
     private static async Task PutAsync(string protocol, string address, string directory, long count)

@@ -9,7 +9,7 @@ using Walrus.Testing;
 namespace Walrus.Durable.Tests;
 
 /// <summary>An entry fails only for its own fault, and is then kept.</summary>
-public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
+public sealed class RejectedEntryTests : IAsyncLifetime
 {
     private const string Topic = "orders";
     private const int Count = 60;
@@ -18,19 +18,18 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
     private WalrusBroker _broker = null!;
     private WalrusClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync();
         _client = new WalrusClient(new WalrusClientOptions { Address = _broker.Address });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _broker.DisposeAsync();
+        _folder.Dispose();
     }
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("walrus", "none")]

@@ -18,7 +18,7 @@ public abstract class InboxTests(IDatabases databases)
 
     private protected Task<Shop> CreateShopAsync() => Shop.CreateAsync(databases, new WalrusTopic("orders"));
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("throws")]
     [InlineData("releases")]
     [InlineData("accepts and throws")]
@@ -45,7 +45,7 @@ public abstract class InboxTests(IDatabases databases)
         (await shop.PublishedAsync("invoices")).ShouldBe(["attempt 2"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task RecordWithoutAnId_RedeliveredAfterACommitWithALostResponse_RunsOnceUnlikeAnEqualRecord()
     {
         await using Shop shop = await CreateShopAsync();
@@ -58,7 +58,7 @@ public abstract class InboxTests(IDatabases databases)
         await shop.Log.UntilAsync("The response was lost");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Records_WithTheSameIdOrScheduleOrigin_AreSkippedUnlessTheirContentDiffers()
     {
         await using Shop shop = await CreateShopAsync();
@@ -73,7 +73,7 @@ public abstract class InboxTests(IDatabases databases)
     }
 
     /// <summary>Stored IDs must still match after an upgrade.</summary>
-    [SkippableFact]
+    [Fact]
     public async Task Id_OfARecord_IsTheReleasedHash()
     {
         await using Shop shop = await CreateShopAsync();
@@ -86,7 +86,7 @@ public abstract class InboxTests(IDatabases databases)
             .ShouldBe(new Guid("981795f1-03f9-719b-a4c4-426e8f8b2af4"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(null)]
     [InlineData("edited")]
     public async Task DeadLetter_ThatIsRetried_Runs(string? edit)
@@ -114,7 +114,7 @@ public abstract class InboxTests(IDatabases databases)
         (await shop.NotesAsync()).ShouldBe([edit ?? "herrings"]);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Repeat_OfADeadLetter_IsSkippedWhileEachRetryRuns(bool rejects)
@@ -148,7 +148,7 @@ public abstract class InboxTests(IDatabases databases)
     }
 
     /// <summary>Compaction or retention could delete the failed copy before its retry.</summary>
-    [SkippableFact]
+    [Fact]
     public async Task Repeat_WhileTheFailedCopyAwaitsItsRetry_Runs()
     {
         await using Shop shop = await CreateShopAsync();
@@ -172,7 +172,7 @@ public abstract class InboxTests(IDatabases databases)
     }
 
     /// <summary>MirrorMaker changes offsets. The stored position then names another record, or none.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("0:1")]
     [InlineData("0:1000")]
     [InlineData("5:0")]
@@ -195,7 +195,7 @@ public abstract class InboxTests(IDatabases databases)
         (await shop.NotesAsync()).ShouldBe(["sprats", "herrings"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Handler_ThatAddsToTheOutboxOfAnotherContext_FailsAndSaysWhy()
     {
         await using Shop shop = await CreateShopAsync();
@@ -209,7 +209,7 @@ public abstract class InboxTests(IDatabases databases)
         (await shop.QueryAsync(static db => db.Set<InboxRecord>().AnyAsync(row => row.FailedCopy == null))).ShouldBeFalse();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Groups_OnOneTable_EachRunARecordAndKeepItsIdForTheirOwnRetention()
     {
         await using Shop shop = await CreateShopAsync();
@@ -226,7 +226,7 @@ public abstract class InboxTests(IDatabases databases)
         shop.Log.Lines.ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Queue_BeforeTheMigration_ConsumesNothingAndSaysWhy()
     {
         await using Shop shop = await CreateShopAsync();

@@ -20,7 +20,7 @@ public abstract class OutboxTests(IDatabases databases)
 
     private protected Task<Shop> CreateShopAsync(params WalrusTopic[] topics) => Shop.CreateAsync(databases, topics);
 
-    [SkippableFact]
+    [Fact]
     public async Task Record_OfEachKindOfSave_IsPublishedOnlyIfItCommitsAndWithoutAPoll()
     {
         await using Shop shop = await CreateShopAsync();
@@ -50,7 +50,7 @@ public abstract class OutboxTests(IDatabases databases)
         shop.Log.Lines.ShouldHaveSingleItem().ShouldMention("unsaved record", "orders", "ShopContext");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Commit_WithAnUnsavedRecord_IsRefusedUntilItIsSaved()
     {
         await using Shop shop = await CreateShopAsync();
@@ -68,7 +68,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["herrings"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Relay_WhoseReadsOutlastItsLease_StillPublishes()
     {
         await using Shop shop = await CreateShopAsync();
@@ -80,7 +80,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["first", "second"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Record_WithEveryField_ArrivesUnchangedWithItsIdAndTrace()
     {
         await using Shop shop = await CreateShopAsync(new WalrusTopic("orders", Partitions: 3));
@@ -115,7 +115,7 @@ public abstract class OutboxTests(IDatabases databases)
             .ShouldBe(["tag=1", "tag=", "größe=null", $"traceparent={request.Id}", $"walrus-record-id={id}"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Values_OfADerivedTypeAndAnAsynchronousSerializer_AreStoredAsByTheProducer()
     {
         await using Shop shop = await CreateShopAsync();
@@ -136,7 +136,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["""{"$type":"paid","amount":12}""", "number 2"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Records_OfCompetingInstances_ArriveOnceAndInOrderWithAnEmptyLog()
     {
         await using Shop shop = await CreateShopAsync();
@@ -156,7 +156,7 @@ public abstract class OutboxTests(IDatabases databases)
         shop.Log.Lines.ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Record_ThatTheBrokerRejects_BlocksOnlyItsKeyAndIsReportedUntilItFits()
     {
         await using Shop shop = await CreateShopAsync(
@@ -184,7 +184,7 @@ public abstract class OutboxTests(IDatabases databases)
         shop.Log.Lines.ShouldHaveSingleItem().ShouldMention("orders", "max.message.bytes");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Records_WhileTheBrokerIsDown_AreSavedReportedAndPublishedLater()
     {
         await using Shop shop = await CreateShopAsync();
@@ -201,7 +201,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["first", "second"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Records_ThatAreTooLargeOrHaveNoSchedule_AreReportedWithTheFix()
     {
         await using Shop shop = await CreateShopAsync();
@@ -218,7 +218,7 @@ public abstract class OutboxTests(IDatabases databases)
         await shop.Log.UntilAsync("create the topic and then its schedule");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Shutdown_WhileTheBrokerIsDown_LeavesTheRecordInTheTableAndNotInTheProducer()
     {
         await using Shop shop = await CreateShopAsync(new WalrusTopic("orders"));
@@ -235,7 +235,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["direct", "first"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Relay_ThatAloneCannotReachTheBroker_LeavesItsRecordsToAnother()
     {
         await using WalrusCluster unreachable = await WalrusCluster.StartAsync(nodes: 1);
@@ -254,7 +254,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).ShouldBe(["first", "second"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Relay_ThatIsPausedBeforeItsDeleteAndReturns_LosesAndReordersNothingForAnInbox()
     {
         await using Shop shop = await CreateShopAsync();
@@ -279,7 +279,7 @@ public abstract class OutboxTests(IDatabases databases)
         (await shop.PublishedAsync()).Count(static value => value == "first").ShouldBe(2);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task ScheduledRecord_ThatTheRelayRepeats_IsHandledOnceWhenItIsDue()
     {
         await using Shop shop = await CreateShopAsync(new WalrusTopic("orders"));

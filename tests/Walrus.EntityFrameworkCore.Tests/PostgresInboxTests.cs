@@ -6,7 +6,7 @@ namespace Walrus.EntityFrameworkCore.Tests;
 
 public sealed class PostgresInboxTests(PostgresDatabases databases) : InboxTests(databases), IClassFixture<PostgresDatabases>
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Record_HeldByTwoInstances_RunsAgainOnlyIfTheFirstFails(bool firstCommits)
@@ -40,7 +40,7 @@ public sealed class PostgresInboxTests(PostgresDatabases databases) : InboxTests
         shop.Log.Lines.ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Handler_ThatCatchesAnErrorWhichAbortedItsTransaction_IsRetried()
     {
         await using Shop shop = await CreateShopAsync();

@@ -11,7 +11,7 @@ namespace Walrus.EntityFrameworkCore.Tests;
 /// <summary>Adds what SQLite cannot do: concurrent writers, ambient transactions and a retrying execution strategy.</summary>
 public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTests(databases), IClassFixture<PostgresDatabases>
 {
-    [SkippableFact]
+    [Fact]
     public async Task Transaction_ThatCommitsAfterALaterOneIsPublished_IsNotSkipped()
     {
         await using Shop shop = await CreateShopAsync();
@@ -37,7 +37,7 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
         (await shop.PublishedAsync()).ShouldBe(["early", "late"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Record_InATransactionScope_IsPublishedOnlyIfItCompletesAndWithoutAPoll()
     {
         await using Shop shop = await CreateShopAsync();
@@ -62,7 +62,7 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
         (await shop.PublishedAsync()).ShouldBe(["after the first poll", "completed"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Save_ThatIsRetriedAfterACommitWithALostResponse_IsHandledOnce()
     {
         await using Shop shop = await CreateShopAsync();
@@ -76,7 +76,7 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
         (await shop.NotesAsync()).ShouldBe(["first", "second"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Relay_ThatLosesTheRaceForTheLeaseInASerializableDatabase_LogsNothing()
     {
         await using Shop shop = await CreateShopAsync();
@@ -105,7 +105,7 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Add_WithHiLoKeys_IsRejectedAndTracksNothing()
     {
         ServiceCollection services = [];

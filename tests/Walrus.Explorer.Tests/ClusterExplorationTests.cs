@@ -1,7 +1,6 @@
 using Walrus.Explorer.Tests.Cluster;
 using Walrus.Explorer.Tests.Search;
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.Explorer.Tests;
 

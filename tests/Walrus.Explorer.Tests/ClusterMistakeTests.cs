@@ -1,6 +1,5 @@
 using Walrus.Explorer.Tests.Cluster;
 using Walrus.Explorer.Tests.Search;
-using Xunit.Abstractions;
 
 namespace Walrus.Explorer.Tests;
 

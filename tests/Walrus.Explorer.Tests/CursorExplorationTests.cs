@@ -1,6 +1,5 @@
 using Walrus.Explorer.Tests.Cursors;
 using Walrus.Explorer.Tests.Search;
-using Xunit.Abstractions;
 
 namespace Walrus.Explorer.Tests;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Walrus.Kafka.Patterns;
-using Xunit.Abstractions;
 
 namespace Walrus.Kafka.Tests;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka.Coordination;
 
 namespace Walrus.Node.Tests;

@@ -156,9 +156,10 @@ public sealed class PackageTests : IDisposable
     /// </summary>
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "debian")]
     public async Task DebianPackage_WithoutDotNet_HoldsABrokerAndItsClientAndAUnit()
     {
-        // The aot part of eng/test-all has built the native package already.
+        // The part native of eng/test-all has built the native package already.
         string? native = Path.GetDirectoryName(Environment.GetEnvironmentVariable("WALRUS_PROGRAMS"));
         string folder = native ?? Path.Combine(_sandbox.Folder, "standalone");
         if (native is null)

@@ -6,7 +6,7 @@ namespace Walrus.ReadmeTests;
 /// The packages of a release for linux-x64, linux-x64-jit and win-x64. The linux-x64 executables are those in <c>WALRUS_PROGRAMS</c>. The
 /// files of the other two targets are empty.
 /// </summary>
-public sealed class ReleasePackages : IAsyncLifetime, IDisposable
+public sealed class ReleasePackages : IAsyncLifetime
 {
     private readonly Sandbox _sandbox = new();
 
@@ -18,7 +18,7 @@ public sealed class ReleasePackages : IAsyncLifetime, IDisposable
     /// <summary>A folder with an older version of <c>walrus</c>, as one portable package like those of 0.2.</summary>
     public string OlderFolder => Path.Combine(_sandbox.Folder, "older");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Programs is null)
         {
@@ -38,9 +38,11 @@ public sealed class ReleasePackages : IAsyncLifetime, IDisposable
         packed.ExitCode.ShouldBe(0, packed.Output + packed.Errors);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _sandbox.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _sandbox.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     public string PathOf(string id) => Directory.GetFiles(Folder, $"{id}.0.*.nupkg").ShouldHaveSingleItem(id);
 }

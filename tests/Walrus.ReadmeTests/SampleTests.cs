@@ -25,7 +25,7 @@ public sealed class SampleTests : IDisposable
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("README.md", "samples/Worker/Program.cs")]
     [InlineData("docs/dotnet-client.md", "samples/Service/Program.cs")]
-    [InlineData("src/Walrus.Client/README.md", "samples/Service/Program.cs")]
+    [InlineData("src/Walrus.Client/PACKAGE.md", "samples/Service/Program.cs")]
     [InlineData("docs/dotnet-client.md", "samples/Recipes/AvroRecordSerializer.cs")]
     [InlineData("docs/dotnet-client.md", "tests/Walrus.Client.Tests/InvoicingTests.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>

@@ -7,9 +7,10 @@ namespace Walrus.ReadmeTests;
 
 /// <summary>The tool packages of a release, installed outside the checkout and without another package source.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "tools")]
 public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<ReleasePackages>, IDisposable
 {
-    private const string NeedsPrograms = "Needs the executables in WALRUS_PROGRAMS. Run make test-all ARGS=releases-tools.";
+    private const string NeedsPrograms = "Needs the executables in WALRUS_PROGRAMS. Run make test-all ARGS=tools.";
 
     private readonly Sandbox _sandbox = new();
 
@@ -29,10 +30,10 @@ public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<Re
 
     public void Dispose() => _sandbox.Dispose();
 
-    [SkippableFact]
+    [Fact]
     public async Task Install_OnLinuxX64_RunsTheReleasedExecutables()
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         string output = await RunAsync($"""
             for tool in walrus walrus-cli; do
@@ -47,13 +48,13 @@ public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<Re
     }
 
     /// <summary>The cases are a platform that was not built, musl, and a user who selects the portable build.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("linux-arm64", "")]
     [InlineData("linux-musl-x64", "")]
     [InlineData("linux-x64", ".any")]
     public async Task Install_WithoutAnExecutableForTheSystem_RunsThePortableBuild(string platform, string suffix)
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         string output = await RunAsync($"""
             for tool in walrus walrus-cli; do
@@ -66,10 +67,10 @@ public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<Re
         output.ShouldBe("walrus.dll\nwalrus-cli.dll\nOK\nOK\ntwo herrings\n");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Update_OfAnOlderPortableTool_ReplacesItWithTheExecutable()
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         string output = await RunAsync($"""
             dotnet tool install walrus --tool-path tools --source '{release.OlderFolder}' >&2
@@ -83,22 +84,22 @@ public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<Re
         output.ShouldMatch(@"^walrus [.\d]+\n$");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("walrus")]
     [InlineData("walrus-cli")]
     public async Task Dnx_WithoutAnInstall_RunsTheTool(string tool)
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         string output = await RunAsync($"dotnet dnx {tool} --yes --source '{release.Folder}' -- --version");
 
         output.ShouldBe(await RunAsync($"'{ReleasePackages.Programs}/{tool}' --version"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Packages_OfSelectedPlatforms_NameOnlyThoseAndHaveOnlyTheirFiles()
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         foreach (string tool in (string[])["walrus", "walrus-cli"])
         {
@@ -119,10 +120,10 @@ public sealed class ToolPackageTests(ReleasePackages release) : IClassFixture<Re
         BinariesOf("walrus-cli.win-x64").ShouldBe(["librdkafka.dll", "walrus-cli.exe", "zstd.dll"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Sbom_OfTheCli_HasTheCommitsTimeAndTheBundledVersions()
     {
-        Skip.If(ReleasePackages.Programs is null, NeedsPrograms);
+        Assert.SkipWhen(ReleasePackages.Programs is null, NeedsPrograms);
 
         JsonNode portable = JsonNode.Parse(ReadFile("walrus-cli.any", "walrus-cli.cdx.json"))!;
         JsonNode native = JsonNode.Parse(ReadFile("walrus-cli.linux-x64", "walrus-cli.cdx.json"))!;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Xunit.Abstractions;
 using static Walrus.Schemas.Tests.Examples;
 
 namespace Walrus.Schemas.Tests;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Xunit.Abstractions;
 using static Walrus.Schemas.Tests.ProtobufSamples;
 
 namespace Walrus.Schemas.Tests;

@@ -21,7 +21,7 @@ public static class Seeds
     /// The number of seeds for a long test: <paramref name="first"/> in <c>make test</c>, and <paramref name="all"/> in
     /// <c>make test-all</c>.
     /// </summary>
-    public static int Count(int first, int all) => Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? all : first;
+    public static int Count(int first, int all) => Sizes.AreFull ? all : first;
 
     /// <summary>Runs <paramref name="test"/> with seeds 1 to <paramref name="count"/>.</summary>
     public static void Run(int count, Action<int> test)

@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Benchmarks.Cluster;
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using Walrus.Broker.Faults;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Storage;
 

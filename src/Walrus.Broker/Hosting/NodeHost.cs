@@ -18,9 +18,9 @@ using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Links;
 using Walrus.Broker.Security;
-using Walrus.Broker.Telemetry;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Broker.Telemetry;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 using Walrus.Storage;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Memory;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 
 namespace Walrus.Broker.Security;

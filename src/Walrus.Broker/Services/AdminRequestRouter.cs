@@ -4,7 +4,7 @@ using Walrus.Broker.Memory;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Security;
 

@@ -2,8 +2,9 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 
 namespace Walrus.Broker.Services;
 

@@ -1,6 +1,7 @@
 using Walrus.Broker.Faults;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Services;
 

@@ -1,5 +1,6 @@
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Security;
 using static Walrus.Broker.Security.AuditScope;

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 
 namespace Walrus.Broker.Services;
 
@@ -37,7 +38,7 @@ internal sealed class QueueServices
             Ends = data.Ends,
             IsLed = data.Ends.IsLedAsync,
             Append = new RecordMover(data.Committed, log.Produce, data.ScheduleClock).AppendSomeAsync,
-            DeleteRecords = log.Topics.DeleteRecordsAsync,
+            DeleteRecords = starts => log.Topics.DeleteRecordsAsync(starts).AsTask(),
             IsDeletionPaused = () => data.CompactionPause.IsActive,
         });
 

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Telemetry;

@@ -4,6 +4,7 @@ using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Links;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Telemetry;

@@ -1,6 +1,7 @@
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
-using Walrus.Cli.Settings;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Infrastructure;

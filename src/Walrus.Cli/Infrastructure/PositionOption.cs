@@ -58,7 +58,7 @@ internal static class PositionOption
         "earliest" or "beginning" => new LogPosition(LogPositionKind.Start),
         "latest" => new LogPosition(LogPositionKind.End),
         ['@', '-', .. var age] => UnitText.TryTime(age, out var milliseconds) ? At(now.ToUnixTimeMilliseconds() - milliseconds) : null,
-        ['@', .. var date] when DateText.Parse(date, roundsUp) is { } at => At(at),
+        ['@', .. var date] when TimeText.Parse(date) is { } at => At(at.ToUnixMilliseconds(roundsUp)),
         _ => LogPosition.Parse(text),
     };
 

@@ -1,5 +1,7 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Cluster;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Records;
+using Walrus.Cli.Topics;
 using Walrus.Client;
 
 namespace Walrus.Cli.Shell;

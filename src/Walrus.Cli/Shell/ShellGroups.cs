@@ -1,7 +1,7 @@
 using System.Globalization;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Settings;
+using Walrus.Cli.Records;
 
 namespace Walrus.Cli.Shell;
 

@@ -1,5 +1,4 @@
-using Walrus.Cli.Commands;
-using Walrus.Cli.Settings;
+using Walrus.Cli.Groups;
 
 namespace Walrus.Cli.Shell;
 

@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>An entry delivered to a member of a consumer group.</summary>
+/// <summary>An entry delivered to a member of a native group.</summary>
 internal sealed class Delivery
 {
     private readonly IGroupRequests _client;
@@ -21,7 +21,7 @@ internal sealed class Delivery
     /// <summary>The topic.</summary>
     public string Topic => _topic;
 
-    /// <summary>The consumer group.</summary>
+    /// <summary>The native group.</summary>
     public string Group => _group;
 
     /// <summary>

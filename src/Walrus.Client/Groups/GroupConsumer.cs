@@ -4,7 +4,7 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Streams a consumer group's deliveries. Long polls use a dedicated connection, because responses arrive in request order, so a waiting
+/// Streams a native group's deliveries. Long polls use a dedicated connection, because responses arrive in request order, so a waiting
 /// poll would delay the responses to acknowledgements.
 /// </summary>
 internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)

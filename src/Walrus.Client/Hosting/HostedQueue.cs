@@ -22,10 +22,10 @@ internal sealed class HostedQueue(string topic, string group)
                     + "Remove one, or give it another group.");
         }
 
-        _handlers.Add(new(typeof(TValue), Bind<TValue, THandler>, HostedConsumer.CheckHandlerAsync<THandler>));
+        _handlers.Add(new(typeof(TValue), Bind<TValue, THandler>, QueueBackgroundService.CheckHandlerAsync<THandler>));
     }
 
-    public HostedConsumer CreateConsumer(IServiceProvider services)
+    public QueueBackgroundService CreateConsumer(IServiceProvider services)
     {
         WalrusConnection connection = services.GetRequiredService<WalrusConnection>();
         IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
@@ -34,7 +34,7 @@ internal sealed class HostedQueue(string topic, string group)
         IQueueInbox? inbox = options.CreateInbox?.Invoke(services);
         List<TypedHandler> typed = _handlers.ConvertAll(one => one.Bind(connection.Queues, settings, scopes, inbox));
         DeliveryHandler router = TypeRouter.Combine(typed, settings);
-        return new HostedConsumer(services, settings, connection.Log, async (hosted, stopping) =>
+        return new QueueBackgroundService(services, settings, connection.Log, async (hosted, stopping) =>
         {
             foreach (Registration handler in _handlers)
             {
@@ -53,7 +53,7 @@ internal sealed class HostedQueue(string topic, string group)
         where THandler : class, IRecordHandler<TValue>
     {
         return queues.HandlerOf<TValue>(settings, (delivery, record, token) => inbox is null
-            ? HostedConsumer.CallAsync<THandler>(scopes, handler => handler.HandleAsync(record, token))
+            ? QueueBackgroundService.CallAsync<THandler>(scopes, handler => handler.HandleAsync(record, token))
             : inbox.HandleOnceAsync(delivery, scope => SucceedsAsync(scope, record, token), token));
 
         static async Task<bool> SucceedsAsync(IServiceProvider scope, QueueRecord<TValue> record, CancellationToken cancellationToken)

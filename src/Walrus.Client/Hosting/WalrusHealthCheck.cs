@@ -4,7 +4,7 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Reports healthy if a broker is reachable, its cluster has a leader, and every hosted consumer can read its topic and group. Reports
+/// Reports healthy if a broker is reachable, its cluster has a leader, and every hosted queue can read its topic and group. Reports
 /// degraded while a handler seems to hang. Needs no grant. Requires <c>AddWalrus</c>.
 /// </summary>
 public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck

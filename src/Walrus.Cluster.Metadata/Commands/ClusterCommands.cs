@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Bootstraps a cluster with its ID and initial configuration. Idempotent for the same ID; a different ID is rejected.</summary>
 public sealed record BootstrapCluster(ClusterId Cluster, ClusterConfiguration Configuration) : MetadataCommand

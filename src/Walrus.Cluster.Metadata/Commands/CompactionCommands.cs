@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Starts a compaction pass, and cancels any other pass of the partition. Gives <paramref name="Worker"/> the exclusive right to write the

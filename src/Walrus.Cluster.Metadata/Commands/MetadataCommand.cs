@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A proposed metadata change. Commands carry the state that they expect, so that retries are recognized and conflicting proposals are

@@ -1,6 +1,6 @@
 using Walrus.Peers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Registers a starting node's identity and addresses. A new node, or an active node with a replaced disk, becomes

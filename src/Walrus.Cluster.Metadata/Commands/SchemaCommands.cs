@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Atomically applies changes to the schema registry, if its revision is still <paramref name="Expected"/>. Idempotent.</summary>
 public sealed record ChangeSchemas(long Expected, ImmutableArray<SchemaChange> Changes) : MetadataCommand;

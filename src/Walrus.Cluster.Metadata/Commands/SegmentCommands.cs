@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A command that targets one segment. Rejected if the segment does not exist.</summary>
 public closed record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;

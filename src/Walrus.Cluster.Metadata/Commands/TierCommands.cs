@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Binds the cluster to one object store for tiered storage. <paramref name="Tier"/> is the random ID stored in that store's <c>owner</c>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Creates a topic with one open segment per partition. If the topic exists, succeeds without changes unless the partition count differs.

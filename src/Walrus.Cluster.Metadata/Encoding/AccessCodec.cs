@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes users and grants in commands and snapshots.</summary>
 internal static class AccessCodec

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <content>Decoding. Results are meaningless if the reader has failed, which the caller checks.</content>
 public static partial class CommandCodec

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <content>Encoding, in the same order as the decoding table.</content>
 public static partial class CommandCodec

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Encodes metadata commands as kind, version and body (docs/internals/formats/metadata.md). Decoding is deterministic and never throws.

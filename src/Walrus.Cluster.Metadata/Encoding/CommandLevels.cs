@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Determines the format level that a command's content requires.</summary>
 public static class CommandLevels

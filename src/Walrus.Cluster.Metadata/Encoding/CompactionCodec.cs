@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes compaction state in snapshots and commands. Requires format level 2.</summary>
 internal static class CompactionCodec

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes topic and cluster configurations. The state machine, not the codec, validates value ranges.</summary>
 internal static class ConfigurationCodec

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Peers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes the field types that commands, results and snapshots share.</summary>
 internal static class FieldCodec

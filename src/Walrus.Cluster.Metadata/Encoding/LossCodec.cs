@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes a partition's loss (docs/internals/formats/metadata.md).</summary>
 internal static class LossCodec

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Decodes the output of <see cref="MetadataWriter"/>. Never throws, and bounds its allocations by the input size. The first error sets

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A fluent writer for the canonical field encoding of docs/internals/formats/metadata.md. Equal values produce equal bytes.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes reassignments (docs/internals/formats/metadata.md).</summary>
 internal static class ReassignmentCodec

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes command results for a proposer on another node (docs/internals/formats/metadata.md).</summary>
 public static class ResultCodec

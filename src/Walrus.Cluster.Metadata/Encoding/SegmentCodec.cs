@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The segment encoding of format level 0. It omits the number and base offset, which the reader derives from the previous segment.

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The segment encoding from format level 1. Delta encoding against the previous segment keeps it to about 20 bytes. It omits the number

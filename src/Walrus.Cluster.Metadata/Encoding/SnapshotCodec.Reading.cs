@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <content>Decoding.</content>
 public static partial class SnapshotCodec

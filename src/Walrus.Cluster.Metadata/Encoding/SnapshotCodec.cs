@@ -1,7 +1,7 @@
 using System.Buffers;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The deterministic snapshot encoding of the cluster metadata (docs/internals/formats/metadata.md).</summary>
 public static partial class SnapshotCodec

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Encodes the fields and commands of tiered storage. Requires format level 2.</summary>
 internal static class TierCodec

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A change that a metadata command made. Event names match those in traces and in the TLA+ specification. Rejected and already applied

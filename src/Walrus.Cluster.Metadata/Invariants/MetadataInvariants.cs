@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The metadata invariants, named as in the specification. Tests check them after every command, and a snapshot that violates one is

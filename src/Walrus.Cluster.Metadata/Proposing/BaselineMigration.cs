@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Plans the commands that raise an older cluster to <see cref="FormatLevel.Baseline"/> without deleting a record.</summary>
 public static class BaselineMigration

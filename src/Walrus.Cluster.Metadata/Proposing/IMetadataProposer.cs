@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Proposes metadata changes through Raft.</summary>
 public interface IMetadataProposer

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The reason why a metadata command was rejected. The values are part of the wire format.</summary>
 public enum MetadataError

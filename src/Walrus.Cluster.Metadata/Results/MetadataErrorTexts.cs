@@ -1,6 +1,6 @@
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>User-facing messages for rejected metadata commands.</summary>
 public static class MetadataErrorTexts

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The outcome of applying a metadata command.</summary>
 public enum MetadataOutcome

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The address that a node advertises to the clients of one named listener.</summary>
 public readonly record struct AdvertisedListener(string Name, NodeAddress Address);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The records from the previous mark up to <paramref name="End"/> (exclusive) had arrived by <paramref name="Time"/>.</summary>
 internal readonly record struct ArrivalMark(Offset End, EntryTimestamp Time)

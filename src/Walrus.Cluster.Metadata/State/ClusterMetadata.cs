@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Peers;
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// An immutable version of the cluster metadata, safe to share between threads. Each command produces a new version that shares unchanged

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Derives pseudo-random IDs deterministically from <see cref="ClusterMetadata.Seed"/>.</summary>
 internal static class ClusterSeed

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A topic's effective compaction settings, in milliseconds. The names and defaults are Kafka's.</summary>
 internal sealed record CompactionSettings(long DeleteRetentionMs, long MinLagMs, long MaxLagMs, long SegmentMs, double MinDirtyRatio)

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A partition's log compaction progress (docs/internals/decisions/0032-log-compaction.md).</summary>
 public sealed record CompactionState

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The Kafka topic settings that have no field in <see cref="TopicConfiguration"/>, stored as text and compared by value.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The leader epochs at which new partitions start. A recreated topic starts above the deleted topic's last epoch, because running Kafka

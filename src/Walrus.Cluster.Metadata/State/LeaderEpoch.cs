@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The partition leader epoch that Kafka clients see (KIP-320). Never decreases. At format level 0, it equals the segment number.

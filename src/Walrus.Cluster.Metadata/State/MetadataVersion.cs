@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The Raft index of the last applied metadata command, or 0. To wait for a Raft index, use Raft's applied index instead: not every Raft

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The origin of a topic that a mirror has created. It is stored among the topic's <see cref="ExtraTopicSettings"/>.</summary>
 /// <param name="Source">The source's cluster ID and topic ID. It never changes.</param>

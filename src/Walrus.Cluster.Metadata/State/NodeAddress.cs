@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>An advertised, unresolved host and port. IPv6 addresses have no brackets.</summary>
 public readonly record struct NodeAddress

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A node's administrative status, independent of whether it is reachable.</summary>
 public enum NodeStatus

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Identifies a partition in the cluster. Never reused, because a recreated topic gets a new topic ID.</summary>
 public readonly record struct PartitionId(TopicId Topic, PartitionNumber Number) : IComparable<PartitionId>

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A failover that may have cut off acknowledged records (docs/internals/decisions/0093-lost-offsets.md). Stored from format level 6.

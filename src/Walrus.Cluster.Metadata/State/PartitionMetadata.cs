@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A partition: zero or more sealed segments followed by exactly one unsealed segment.</summary>
 public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The definition of one group config of work queues (docs/queues.md).</summary>
 internal sealed partial record QueueConfig(string Name, string? Default, string Expected, Func<string, bool> IsValid)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>How one group retries the records of one topic.</summary>
 internal sealed record RetryPolicy(int DeliveryLimit, int LocksMax, TimeSpan Backoff, TimeSpan BackoffMax)

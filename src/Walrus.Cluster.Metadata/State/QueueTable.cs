@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The queue settings of all groups. <paramref name="version"/> counts the changes. Immutable.</summary>
 internal sealed class QueueTable(long version, ImmutableSortedDictionary<string, QueueSettings> groups)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A reassignment first moves the open segment, and then the sealed ones.</summary>
 internal static class ReassignmentProgress

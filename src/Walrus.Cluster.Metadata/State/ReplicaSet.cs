@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A segment's 1 to <see cref="NodeId.ReplicationFactorMax"/> replica nodes, or <see cref="None"/>. Compared by value.</summary>
 public sealed class ReplicaSet : IEquatable<ReplicaSet>

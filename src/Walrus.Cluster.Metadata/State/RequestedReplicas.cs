@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The replicas that the last reassignment of a partition requested, with the leader first. Compared by value.</summary>
 /// <param name="Nodes">The nodes. Their order outlasts the reassignment, because Kafka's tools wait until Metadata shows it.</param>

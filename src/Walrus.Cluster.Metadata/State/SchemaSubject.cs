@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The schema versions that a subject's new version must be compatible with. The numeric values are persisted.</summary>
 public enum CompatibilityLevel

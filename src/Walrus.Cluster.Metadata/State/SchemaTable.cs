@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The state of the schema registry. A schema is kept as long as a version of some subject uses it.</summary>
 public sealed record SchemaTable

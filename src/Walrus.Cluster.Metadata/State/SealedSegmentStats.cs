@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Optional statistics of a sealed segment. Unknown values are null, as for all segments sealed at format level 0.</summary>
 public readonly record struct SealedSegmentStats

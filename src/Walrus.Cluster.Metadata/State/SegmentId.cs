@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Identifies a segment in the cluster. Never reused.</summary>
 public readonly record struct SegmentId(PartitionId Partition, SegmentNumber Number)

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The lifecycle state of a segment.</summary>
 public enum SegmentStatus

@@ -1,6 +1,6 @@
 using Walrus.ObjectStorage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A verified copy of a sealed segment in the object store (docs/internals/formats/tier.md).</summary>
 /// <param name="Generation">1 for the segment's first object, and one more for each replacement.</param>

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Why a segment has another leader than its predecessor. The values are stored.</summary>
 internal enum LeaderChange

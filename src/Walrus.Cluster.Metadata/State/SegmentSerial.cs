@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>A cluster-wide segment ID, assigned from 1 in the order of opening and never reused.</summary>
 public readonly record struct SegmentSerial(long Value) : IComparable<SegmentSerial>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A tiered topic's settings, named as in Kafka. A null local retention limit does not apply. If both are null, replicas are kept until the

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// An immutable list of the topics that recent commands have changed, newest first. It lets a node compare two metadata versions without

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// A topic's overrides of <see cref="ClusterConfiguration.TopicDefaults"/>. A null property inherits the current default.

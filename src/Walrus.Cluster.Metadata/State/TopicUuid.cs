@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The random, globally unique topic ID that Kafka clients use to identify a topic (KIP-516).</summary>
 public readonly record struct TopicUuid

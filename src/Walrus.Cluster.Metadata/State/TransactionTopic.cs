@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// The internal topic of the transaction coordinators, like Kafka's <c>__transaction_state</c>. The first FindCoordinator request for a

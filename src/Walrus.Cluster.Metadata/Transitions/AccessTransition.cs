@@ -1,6 +1,6 @@
 using Walrus.Security;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies <see cref="ChangeAccess"/> commands using <see cref="AccessChanges"/>.</summary>
 internal static class AccessTransition

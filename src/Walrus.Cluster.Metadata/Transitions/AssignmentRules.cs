@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Validates the leader and replicas chosen for a segment. Each check returns the rejection, or null if it passes.</summary>
 internal static class AssignmentRules

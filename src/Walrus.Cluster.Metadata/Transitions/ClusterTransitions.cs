@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies cluster bootstrap and configuration commands.</summary>
 internal static class ClusterTransitions

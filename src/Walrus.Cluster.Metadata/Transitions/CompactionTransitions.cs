@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies the commands of log compaction (docs/internals/decisions/0032-log-compaction.md).</summary>
 internal static class CompactionTransitions

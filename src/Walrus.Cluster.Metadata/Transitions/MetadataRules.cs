@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>The pure transition function of the metadata state machine. Invalid commands are rejected and never throw.</summary>
 public static class MetadataRules

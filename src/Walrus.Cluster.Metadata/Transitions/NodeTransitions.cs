@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies status, listener and rack changes to registered nodes.</summary>
 internal static class NodeTransitions

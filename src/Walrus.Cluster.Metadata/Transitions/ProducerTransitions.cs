@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies the commands for idempotent producers.</summary>
 internal static class ProducerTransitions

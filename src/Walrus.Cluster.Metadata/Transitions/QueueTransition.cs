@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Changes the queue settings of a group.</summary>
 internal static class QueueTransition

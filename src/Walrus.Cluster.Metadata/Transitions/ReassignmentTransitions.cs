@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Records reassignments. Each partition's leader begins them with a rollover, and repair moves the rest.</summary>
 internal static class ReassignmentTransitions

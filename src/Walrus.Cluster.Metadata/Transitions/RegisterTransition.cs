@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies node registrations, validating the store ID and incarnation.</summary>
 internal static class RegisterTransition

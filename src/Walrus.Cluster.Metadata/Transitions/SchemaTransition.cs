@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Applies <see cref="ChangeSchemas"/>. This class only keeps the schema table consistent. The proposer must check the registry's rules,

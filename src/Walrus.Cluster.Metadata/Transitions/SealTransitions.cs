@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Sealing and rollover (docs/cluster.md, "Rollover" and "Failover"):

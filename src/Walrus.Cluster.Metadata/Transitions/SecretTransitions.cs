@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>
 /// Distributes the cluster secret in two phases: it is created, and then each node confirms that it has stored it. Only then is the secret

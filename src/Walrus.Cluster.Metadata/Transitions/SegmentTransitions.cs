@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies replica changes and trims to sealed segments.</summary>
 internal static class SegmentTransitions

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Metadata;
 
 /// <summary>Applies the commands of tiered storage (docs/internals/decisions/0036-tiered-storage.md).</summary>
 internal static class TierTransitions

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The dependencies shared by this node's cursor coordinators.</summary>
 internal sealed record CoordinatorContext(

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The coordinator for the cursors and native groups stored in one partition of the internal cursor topic. It is discarded when this node

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Hosts this node's coordinators for cursors and native groups. A cursor delivers a record only after its new position has committed to

@@ -1,7 +1,8 @@
 using System.Numerics;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Log messages of cursors and native groups. Record contents are never logged.</summary>
 internal sealed partial class CursorLog(ILogger logger, NodeId node)

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Unfinished records that retention or DeleteRecords took from a queue at <paramref name="Time"/>.</summary>
 internal sealed record QueueLoss(QueueKey Queue, long Count, DateTimeOffset Time, bool AreLetters = false);

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The offsets of a partition that a group has acknowledged: everything below <see cref="Position"/>, plus ranges above it. Not

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Offsets that a consumer group has acknowledged in one partition: all below <paramref name="Position"/>, plus sorted, non-adjacent

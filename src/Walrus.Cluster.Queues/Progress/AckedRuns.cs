@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Collects individual offsets into ranges per partition. Fastest for consecutive offsets.</summary>
 internal sealed class AckedRuns

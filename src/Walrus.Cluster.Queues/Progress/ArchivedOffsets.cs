@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The acknowledged records of a partition that no consumer accepted, because they were dead-lettered or dropped. Only the highest offsets

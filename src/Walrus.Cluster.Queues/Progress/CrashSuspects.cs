@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>What else may run in the process of the consumer that holds a lock.</summary>
 internal enum LockIsolation

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The result of validating a delivery receipt.</summary>
 internal enum ReceiptVerdict

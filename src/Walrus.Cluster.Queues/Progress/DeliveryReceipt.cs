@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Identifies one delivery of a record. A consumer passes it back to acknowledge, release or extend the delivery.</summary>
 public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset Offset, DeliveryStamp Stamp)

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A logical timestamp that orders a group's deliveries and seeks, even across coordinator changes. <paramref name="Segment"/> is the

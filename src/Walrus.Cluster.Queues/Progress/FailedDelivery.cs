@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>What follows a failed delivery. The values are stored.</summary>
 internal enum FailureKind : byte

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The records of one partition that await a redelivery or their dead letter. No I/O; not thread-safe.</summary>
 internal sealed class FailedRecords

@@ -1,7 +1,7 @@
 using System.IO.Hashing;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The unfinished records of one partition that the queue has read, as one list per key (docs/internals/decisions/0055-key-order.md). Only

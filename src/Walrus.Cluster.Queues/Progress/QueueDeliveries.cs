@@ -1,6 +1,7 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A group's delivery state for all partitions. Takes ownership of the committed state <paramref name="logged"/>, which is null for a new

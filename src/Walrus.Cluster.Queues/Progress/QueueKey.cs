@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Identifies a native group by topic and name. One coordinator serves all its partitions. Group names are independent of cursor names.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A group's committed state.</summary>
 internal sealed record QueueState(DeliveryStamp Created)

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The lock of an in-flight record. <paramref name="Member"/> identifies a Kafka share consumer, and is 0 for a native consumer.

@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Counts the unfinished offsets of one partition that a queue has passed because they had no record.</summary>
 /// <param name="First">The lowest of them.</param>

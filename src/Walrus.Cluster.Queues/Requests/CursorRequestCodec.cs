@@ -1,6 +1,7 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Encodes cursor coordinator requests (docs/internals/formats/cursors.md).</summary>
 internal static class CursorRequestCodec

@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Encodes cursor coordinator responses (docs/internals/formats/cursors.md): a fixed header, then a record value or an error message. Keys

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A group request queued at its coordinator.</summary>
 internal sealed class PendingQueueRequest(QueueRpcRequest request, NodeId from, CancellationToken cancellation)

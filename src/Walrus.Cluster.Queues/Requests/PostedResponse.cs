@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A response that is set once, possibly under a lock. Its awaiter resumes through the <see cref="RunQueue"/> of the thread that sets it,

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A record delivered to a group's consumer.</summary>
 /// <param name="Receipt">Identifies the delivery. For TAKE, it only gives the partition and offset.</param>

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Encodes group coordinator requests (docs/internals/formats/cursors.md).</summary>
 internal static class QueueRequestCodec

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A group operation. The values are part of the wire format.</summary>
 internal enum QueueVerb

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The response to a group request. The status is Empty if there are no records or the group does not exist. Dispose a response with

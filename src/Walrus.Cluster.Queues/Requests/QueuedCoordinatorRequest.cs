@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A cursor or group request queued at its coordinator, with its pending response.</summary>
 internal abstract class QueuedCoordinatorRequest<TRequest, TResponse>(TRequest request, CancellationToken cancellation)

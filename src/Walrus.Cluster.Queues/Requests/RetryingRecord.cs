@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A record that has failed and awaits its next attempt.</summary>
 /// <param name="Partition">The partition number.</param>

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// References to the pooled buffers of a response's values. Filled by one thread, and disposed by the response's receiver.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The scanned records of a partition that wait for an earlier record with their key.</summary>
 /// <param name="Count">Their number.</param>

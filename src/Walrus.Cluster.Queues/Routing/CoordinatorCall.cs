@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The dependencies for routing cursor and group requests.</summary>
 internal sealed record CoordinatorRoute(

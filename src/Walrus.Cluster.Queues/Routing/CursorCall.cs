@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A cursor request being routed to its coordinator. Never retried after an unknown outcome.</summary>
 internal sealed class CursorCall(CoordinatorRoute route, CursorRpcRequest request, CancellationToken cancellation)

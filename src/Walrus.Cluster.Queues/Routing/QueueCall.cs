@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A group request being routed to its coordinator. Each attempt long-polls for the remaining wait time.</summary>
 internal sealed class QueueCall(CoordinatorRoute route, QueueLongPolls waits, QueueRpcRequest request, CancellationToken cancellation)

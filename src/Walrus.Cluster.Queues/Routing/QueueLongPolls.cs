@@ -1,6 +1,6 @@
 using Walrus.Peers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Limits the number of long polls that this node forwards to coordinators, and ends them at shutdown. It asks the coordinators to end

@@ -1,6 +1,6 @@
 using Walrus.Peers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Serves group requests forwarded by other nodes. Never forwards them again.</summary>
 internal sealed class QueueService(CursorHost host, CursorLog log) : IPeerRequestHandler

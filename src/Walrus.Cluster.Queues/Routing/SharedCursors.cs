@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The shared cursor API, usable on any node. Requests are routed to the coordinator and retried for up to

@@ -1,7 +1,8 @@
 using System.Numerics;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
 {

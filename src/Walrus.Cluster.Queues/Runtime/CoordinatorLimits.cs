@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Limits that the coordinators of cursors and of queues share.</summary>
 internal static class CoordinatorLimits

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A request that only a coordinator can serve. Each protocol supplies its local handler and its peer message.</summary>
 internal interface ICoordinatorRequest<TResponse>

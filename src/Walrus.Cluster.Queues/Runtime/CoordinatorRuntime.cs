@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Starts and stops the coordinators of one internal topic. For each partition that this node leads, it replays the log and writes a

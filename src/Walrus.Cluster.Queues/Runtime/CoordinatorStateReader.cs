@@ -1,6 +1,7 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Rebuilds a read-only copy of coordinator state on any node. The result includes every write acknowledged before the call.

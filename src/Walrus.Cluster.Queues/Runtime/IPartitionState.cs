@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Coordinator state, rebuilt by replaying one partition of an internal topic. No I/O; not thread-safe.</summary>
 public interface IPartitionState

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Tracks this node's coordinator of one internal topic partition, from loading to shutdown. Guarded by the lock of

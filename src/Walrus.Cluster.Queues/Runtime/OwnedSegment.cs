@@ -1,6 +1,7 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The segment of an internal topic that a coordinator writes to, as its only writer. Remembers the end offset of the acknowledged writes,

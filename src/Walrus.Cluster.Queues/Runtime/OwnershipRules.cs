@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The lifecycle state of a partition's coordinator on this node.</summary>
 internal enum OwnershipState

@@ -1,7 +1,8 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Rebuilds coordinator state from an internal partition, and writes it as a snapshot at the start of a new segment. Fails if anything is

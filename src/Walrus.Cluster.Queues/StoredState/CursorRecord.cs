@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A record of the internal cursor topic (docs/internals/formats/cursors.md). <paramref name="Segment"/> is the segment that its writer was

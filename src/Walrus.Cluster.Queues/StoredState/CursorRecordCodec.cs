@@ -1,6 +1,7 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The canonical encoding of cursor topic records (docs/internals/formats/cursors.md).</summary>
 internal static class CursorRecordCodec

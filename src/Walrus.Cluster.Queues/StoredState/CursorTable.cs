@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The committed cursor and group state of one cursor topic partition. Valid only if <see cref="IsWhole"/>. Not thread-safe.

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The internal topic that stores the positions of cursors and native groups.</summary>
 public static class CursorTopic

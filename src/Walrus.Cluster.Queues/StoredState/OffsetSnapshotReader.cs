@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A cursor and the next offset that it delivers.</summary>
 public readonly record struct CursorOffset(PartitionId Partition, CursorName Name, Offset Position);

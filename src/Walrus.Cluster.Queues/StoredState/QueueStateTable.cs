@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The committed state of the groups in one cursor topic partition, built by replaying its records. Not thread-safe.</summary>
 internal sealed class QueueStateTable

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Storage;
 using static Walrus.Node.Options.FlagFactory;

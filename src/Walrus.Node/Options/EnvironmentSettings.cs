@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using Walrus.Broker.Configuration;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Node.Options;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Walrus.Broker.Configuration;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Node.Options;

@@ -72,13 +72,6 @@ internal static partial class JsonSearch
             ? value
             : null;
 
-    /// <summary>Protobuf prints nine decimals for .NET's seven, which is the most that <see cref="DateTimeOffset"/> parses.</summary>
-    private static DateTimeOffset? InstantOf(string? text) => DateTimeOffset.TryParseExact(
-        text is [.. { Length: 27 } time, '0', '0', 'Z'] ? time + "Z" : text,
-        "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
-        CultureInfo.InvariantCulture,
-        DateTimeStyles.AssumeUniversal,
-        out DateTimeOffset instant)
-        ? instant
-        : null;
+    private static (DateTimeOffset Whole, int Nanoseconds)? InstantOf(string? text) =>
+        TimeText.Parse(text ?? "") is { IsStandard: true } time ? (time.Whole, time.Nanoseconds ?? 0) : null;
 }

@@ -18,12 +18,6 @@ internal static partial class JsonScalars
         Timeout.Infinite)]
     private static partial Regex Number { get; }
 
-    [GeneratedRegex(
-        @"^(?<time>[0-9-]{10}T[0-9:]{8})(?<fraction>\.[0-9]{1,9})?(?<zone>Z|[+-][0-9:]{5})?\z",
-        RegexOptions.ExplicitCapture,
-        Timeout.Infinite)]
-    private static partial Regex Timestamp { get; }
-
     /// <summary>Returns the text of a number or a string.</summary>
     public static string? TextOf(JsonElement value) =>
         value.ValueKind == JsonValueKind.Number ? value.GetRawText() : JsonText.AsString(value);
@@ -67,14 +61,11 @@ internal static partial class JsonScalars
     /// <summary>Converts an ISO 8601 time to Unix nanoseconds. It must have a zone if and only if <paramref name="hasZone"/>.</summary>
     public static BigInteger? UnixNanoseconds(string text, bool hasZone)
     {
-        if (Timestamp.Match(text) is not { Success: true, Groups: var parts } || parts["zone"].Success != hasZone)
+        if (TimeText.Parse(text) is not { IsStandard: true } time || time.HasZone != hasZone)
         {
             return null;
         }
 
-        string whole = parts["time"].Value + parts["zone"].Value;
-        return DateTimeOffset.TryParse(whole, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? ((BigInteger)time.ToUnixTimeSeconds() * NanosecondsPerSecond) + Scaled("0" + parts["fraction"].Value, scale: 9)
-            : null;
+        return ((BigInteger)time.Whole.ToUnixTimeSeconds() * NanosecondsPerSecond) + (time.Nanoseconds ?? 0);
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Native.Connections;
 using Walrus.Broker.Hosting;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Node.Options;
 using Walrus.Storage;
 

@@ -18,15 +18,15 @@ public sealed class ConcurrencyTests : IDisposable
             .ShouldBeNone("Await a signal, advance a TimeProvider, or poll another process with a PeriodicTimer and a deadline:");
 
     [Fact]
-    public void TestClasses_ThatCleanUpAsynchronously_AreAsked() =>
+    public void TestClasses_ThatCleanUpAsynchronously_HaveNoOtherDispose() =>
         DisposalRules.Check(Repository.Sources("tests"))
-            .ShouldBeNone("xunit 2 never calls IAsyncDisposable of a test class; implement IAsyncLifetime:");
+            .ShouldBeNone("xUnit calls only DisposeAsync of a class that has both. Move the code of Dispose there:");
 
     [Theory]
-    [InlineData("class A : IAsyncDisposable { [Fact] void M() { } }", true)]
-    [InlineData("class A(int b) : B, System.IAsyncDisposable { [SkippableTheory] void M() { } }", true)]
-    [InlineData("class A : IAsyncDisposable, IAsyncLifetime { [Fact] void M() { } }", false)]
-    [InlineData("class A : IAsyncDisposable { void M() { } }", false)]
+    [InlineData("class A : IAsyncLifetime, IDisposable { }", true)]
+    [InlineData("class A(int b) : B, System.IAsyncDisposable, IDisposable { [Theory] void M() { } }", true)]
+    [InlineData("class A : IAsyncDisposable { [Fact] void M() { } }", false)]
+    [InlineData("class A : IAsyncDisposable, IDisposable { void M() { } }", false)]
     public void CheckDisposal_ByText_IsFound(string text, bool found) =>
         DisposalRules.Check([SourceFile.Parse("tests/A.cs", text)]).Any().ShouldBe(found);
 

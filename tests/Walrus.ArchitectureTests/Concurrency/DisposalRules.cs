@@ -5,14 +5,13 @@ namespace Walrus.ArchitectureTests.Concurrency;
 /// <summary>What a test leaves running disturbs those after it.</summary>
 internal static class DisposalRules
 {
-    /// <summary>Test classes whose asynchronous clean-up nobody calls.</summary>
+    /// <summary>Test classes and fixtures with a <c>Dispose</c> that xUnit never calls.</summary>
     public static IEnumerable<string> Check(IEnumerable<SourceFile> files) =>
         from file in files
         from type in file.Syntax.DescendantNodes().OfType<ClassDeclarationSyntax>()
         let bases = type.BaseList?.Types.Select(each => each.Type.ToString().Split('.')[^1]).ToArray() ?? []
-        where bases.Contains("IAsyncDisposable") && !bases.Contains("IAsyncLifetime")
-            && type.Members.OfType<MethodDeclarationSyntax>()
-                .Any(method => method.AttributeLists.SelectMany(list => list.Attributes).Any(IsTest))
+        let hasTests = type.Members.SelectMany(member => member.AttributeLists).SelectMany(list => list.Attributes).Any(IsTest)
+        where bases.Contains("IDisposable") && (bases.Contains("IAsyncLifetime") || (hasTests && bases.Contains("IAsyncDisposable")))
         select $"{file.At(type)}: {type.Identifier.Text}";
 
     private static bool IsTest(AttributeSyntax attribute) =>

@@ -33,10 +33,9 @@ public sealed class DeploymentTests
         string root = Directory.CreateDirectory(folder.File("my projects")).FullName;
         await File.WriteAllTextAsync(Path.Combine(root, "Makefile"), Repository.Read("Makefile"));
 
-        using Process make = Process.Start(
-            new ProcessStartInfo("make", ["-n", "-C", root, "pack"]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        ProcessTextOutput make = await Process.RunAndCaptureTextAsync("make", ["-n", "-C", root, "pack"]);
 
-        (await make.StandardOutput.ReadToEndAsync()).ShouldContain($"'{root}/eng/pack' '{root}/out/packages'");
+        make.StandardOutput.ShouldContain($"'{root}/eng/pack' '{root}/out/packages'");
     }
 
     private static string[] Find(string path, string pattern)

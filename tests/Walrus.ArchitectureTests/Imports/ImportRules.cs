@@ -40,11 +40,23 @@ internal static class ImportRules
             ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Cluster.Queues"] =
             new(["Walrus.Primitives", "Walrus.Cluster.Metadata", "Walrus.Cluster", "Walrus.Storage", "Walrus.Peers"], []),
+        ["Walrus.Cluster.Coordinators"] = new(
+            [
+                "Walrus.Primitives", "Walrus.Cluster.Metadata", "Walrus.Cluster", "Walrus.Cluster.Queues", "Walrus.Kafka", "Walrus.Storage",
+                "Walrus.Peers", "Walrus.Security",
+            ],
+            []),
+        ["Walrus.Cluster.Schedules"] = new(
+            [
+                "Walrus.Primitives", "Walrus.Cluster.Metadata", "Walrus.Cluster", "Walrus.Cluster.Queues", "Walrus.Protocol",
+                "Walrus.Storage", "Walrus.Peers",
+            ],
+            []),
         ["Walrus.Broker"] = new(
             [
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers",
                 "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security", "Walrus.Schemas", "Walrus.ObjectStorage", "Walrus.Cluster.Metadata",
-                "Walrus.Cluster.Queues",
+                "Walrus.Cluster.Queues", "Walrus.Cluster.Coordinators", "Walrus.Cluster.Schedules",
             ],
             ["Microsoft.IdentityModel.JsonWebTokens", "Microsoft.TypeScript.MSBuild", "OpenTelemetry"]),
         ["Walrus.Node"] = new(
@@ -75,10 +87,7 @@ internal static class ImportRules
                 "Walrus.ObjectStorage", "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Mirroring", "Walrus.Kafka",
                 "Walrus.Backup",
             ],
-            [
-                "Confluent.Kafka", "CsvHelper", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "RadLine", "Spectre.Console",
-                "System.CommandLine",
-            ]),
+            ["Confluent.Kafka", "CsvHelper", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Spectre.Console", "System.CommandLine"]),
     };
 
     /// <summary>The only folder of the CLI that may name Walrus.Storage: what reads a data folder offline.</summary>

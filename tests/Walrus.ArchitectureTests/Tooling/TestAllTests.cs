@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using System.Text.RegularExpressions;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
@@ -8,26 +9,25 @@ namespace Walrus.ArchitectureTests.Tooling;
 public sealed class TestAllTests : IDisposable
 {
     private const string TestAll = "env DOTNET=echo bash eng/test-all";
-    private const string Commit = "git add . && git -c user.name=test -c user.email=test@example.invalid commit --quiet --message test";
+    private const string Resume = $"{TestAll} --resume";
+    private const string Message = "--message test";
 
     private readonly ScratchRepository _repository = new();
 
     public void Dispose() => _repository.Dispose();
 
     [Theory]
-    [InlineData($"touch README.md && {Commit}", "")]
-    [InlineData("echo changed >src/B/B.cs", "a")]
-    [InlineData("touch src/B/New.cs", "a")]
-    [InlineData("rm src/B/B.cs", "a")]
-    [InlineData("mv src/B/B.cs src/B/Moved.cs", "a")]
-    [InlineData("touch data/new.hex", "a b")]
-    [InlineData("sed -i s/size=1/size=2/ eng/test-parts", "b")]
-    public async Task Run_AfterAChange_RepeatsOnlyThePartsThatDependOnIt(string change, string repeated)
+    [InlineData($"git commit --quiet --allow-empty {Message}", "")]
+    [InlineData("echo changed >data/input", "a b")]
+    [InlineData("touch data/new", "a b")]
+    [InlineData("mv data/input data/moved", "a b")]
+    [InlineData("rm data/input", "a b")]
+    public async Task Resume_AfterAChange_RepeatsThePartsOnlyIfAFileDiffers(string change, string repeated)
     {
-        await CreateAsync("work() { size=1; }");
+        await CreateAsync("work() { :; }");
         (await RunAsync(TestAll)).ShouldBe((0, "a b"));
 
-        (await RunAsync($"{change}; {TestAll}")).ShouldBe((0, repeated));
+        (await RunAsync($"{change}; {Resume}")).ShouldBe((0, repeated));
     }
 
     [Theory]
@@ -35,7 +35,6 @@ public sealed class TestAllTests : IDisposable
     [InlineData("skip 'needs root'", "skipped")]
     [InlineData("partial 'no Java'", "partial")]
     [InlineData("""echo '<UnitTestResult testName="T" outcome="NotExecuted" />' >"$WALRUS_RESULTS/t.trx" """, "partial")]
-    [InlineData("echo more >>data/input", "outdated")]
     public async Task Part_ThatDidNotPassWhole_FailsTheRunAndIsRepeated(string work, string result)
     {
         await CreateAsync($"work() {{ {work}; }}");
@@ -43,7 +42,52 @@ public sealed class TestAllTests : IDisposable
         (await RunAsync($"{TestAll} b a")).ShouldBe((1, "b a"));
 
         _repository.Read("out/test-all/summary.txt").ShouldMatch($"\nb +{result} ");
-        (await RunAsync(TestAll)).ShouldBe((1, "b"));
+        (await RunAsync(Resume)).ShouldBe((1, "b"));
+    }
+
+    [Fact]
+    public async Task Run_DuringWhichAFileChanges_ProvesNothing()
+    {
+        await CreateAsync("work() { echo more >>data/input; }");
+
+        (await RunAsync(TestAll)).ShouldBe((1, "a b"));
+
+        _repository.Read("out/test-all/summary.txt").ShouldContain("0 of 2 parts");
+    }
+
+    [Fact]
+    public async Task Lane_WhosePreparationFails_RunsNoPartAndForgetsTheEarlierRun()
+    {
+        await CreateAsync("work() { :; }; prepare() { [ ! -e out/broken ]; true; }");
+        (await RunAsync(TestAll)).ShouldBe((0, "a b"));
+
+        (await RunAsync($"touch out/broken; {TestAll}")).ShouldBe((1, ""));
+
+        (await RunAsync($"{TestAll} --summary")).ShouldBe((1, ""));
+    }
+
+    [Fact]
+    public async Task Lane_WithTwoPartsAtOnce_RunsThemSideBySide()
+    {
+        await CreateAsync("work() { :; }");
+
+        (await RunAsync($"{TestAll} pair")).ShouldBe((0, "c"));
+    }
+
+    [Fact]
+    public async Task Traits_OfAllTests_NameAPart()
+    {
+        const string Trait = """\[Trait\("Part", "(?<part>[^"]*)"\)]""";
+        _repository.Write("eng/test-all", Repository.Read("eng/test-all"));
+        _repository.Write("eng/test-parts", Repository.Read("eng/test-parts"));
+
+        Finished list = await _repository.RunAsync($"{TestAll} --list proof search platforms");
+
+        IEnumerable<string> named = Repository.Sources("tests")
+            .SelectMany(static file => Regex.Matches(file.Text, Trait, RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout))
+            .Select(static match => match.Groups["part"].Value);
+        named.ShouldContain("kafka");
+        named.Except(list.Output.Split('\n')).ShouldBeNone("Add the part to eng/test-parts:");
     }
 
     [Fact]
@@ -52,8 +96,8 @@ public sealed class TestAllTests : IDisposable
         await CreateAsync("work() { :; }");
 
         (await RunAsync($"MINUTES=1 {TestAll} a")).ShouldBe((1, "a"));
+        (await RunAsync($"{Resume} a")).ShouldBe((0, "a"));
         (await RunAsync($"{TestAll} a")).ShouldBe((0, "a"));
-        (await RunAsync($"{TestAll} --again a")).ShouldBe((0, "a"));
         (await RunAsync($"{TestAll} b unknown")).ShouldBe((2, ""));
         (await RunAsync($"{TestAll} --summary")).ShouldBe((1, ""));
     }
@@ -69,24 +113,28 @@ public sealed class TestAllTests : IDisposable
         first.Send(Signal.Terminate);
 
         (await first.FinishAsync()).ExitCode.ShouldBe(130);
-        (await RunAsync($"touch out/continue; {TestAll}")).ShouldBe((0, "b"));
+        (await RunAsync($"touch out/continue; {Resume}")).ShouldBe((0, "b"));
     }
 
     private async Task CreateAsync(string work)
     {
         _repository.Write("eng/test-all", Repository.Read("eng/test-all"));
         _repository.Write("eng/test-parts", $$"""
+            prepare() { :; }
             {{work}}
             second() { echo ran b; work; }
-            part a tests/A/A.csproj echo ran a
-            part b data second
+            lane proof 1 prepare
+            part a echo ran a
+            part b second
+            make_pipe() { mkfifo out/pipe; }
+            lane pair 2 make_pipe
+            part reader cat out/pipe
+            part writer sh -c 'echo ran c >out/pipe'
             """);
-        _repository.Write("tests/A/A.csproj", """<ProjectReference Include="../../src/B/B.csproj" />""");
-        _repository.Write("src/B/B.csproj", """<Content Include="../Shared.cs;../../data/*.hex" />""");
-        _repository.Write("src/B/B.cs", "");
         _repository.Write("data/input", "");
         _repository.Write(".gitignore", "out/");
-        (await _repository.RunAsync($"git init --quiet && {Commit}")).ExitCode.ShouldBe(0);
+        const string Identity = "git config user.name test && git config user.email test@example.invalid";
+        (await _repository.RunAsync($"git init --quiet && {Identity} && git add . && git commit --quiet {Message}")).ExitCode.ShouldBe(0);
     }
 
     private async Task<(int ExitCode, string Parts)> RunAsync(string script)

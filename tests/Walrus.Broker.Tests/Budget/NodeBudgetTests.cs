@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Walrus.Testing.Processes;
-using Xunit.Abstractions;
 
 namespace Walrus.Broker.Tests.Budget;
 
@@ -9,7 +8,7 @@ namespace Walrus.Broker.Tests.Budget;
 /// Fills every kind of state on a node with a small heap, then sends each request type at its largest, and then all of it at once. The node
 /// may reject or delay any of that. It must stay alive, log no error, and serve a small producer throughout.
 /// </summary>
-public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly Regex Selected =
         new(Environment.GetEnvironmentVariable("WALRUS_BUDGET_STEPS") ?? "", RegexOptions.NonBacktracking);
@@ -17,14 +16,13 @@ public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime, 
     private readonly BudgetNode _node = new();
     private readonly List<string> _failures = [];
 
-    public Task InitializeAsync() => _node.StartAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public async ValueTask InitializeAsync() => await _node.StartAsync();
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "memory-budget")]
     public async Task Node_WithEveryStateAndRequestAtItsLimit_StaysAliveAndServesASmallProducer()
     {
         await _node.CreateTopicsAsync();

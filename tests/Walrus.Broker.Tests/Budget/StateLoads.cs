@@ -4,6 +4,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Tests.Outages;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Security;

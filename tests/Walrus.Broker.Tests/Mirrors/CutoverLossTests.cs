@@ -188,7 +188,7 @@ public sealed class CutoverLossTests
     public async Task Promote_WithAJavaLoginThatMayOnlyRead_NamesTheNativeGroupThatItCannotCopy()
     {
         using TempDirectory folder = new();
-        using SecureBroker source = new();
+        await using SecureBroker source = new();
         await source.InitializeAsync();
         await using WalrusBroker target = await WalrusBroker.StartAsync();
         string[] commands =
@@ -210,7 +210,6 @@ public sealed class CutoverLossTests
         string output = await WalrusCli.FailAsync(
             "mirror", "promote", source.Address, Topic, "--source-config", folder.File("client.properties"), "--addr", target.Address);
 
-        await source.DisposeAsync();
         output.ShouldContain("native group billing would start again in orders");
         output.ShouldNotContain("cannot be read");
         Read(target).Count.ShouldBe(2);

@@ -28,16 +28,16 @@ public sealed class ForeignRegistryTests : IAsyncLifetime
 
     private string Url => _registry.Urls.Single();
 
-    public Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _registry = builder.Build();
         _registry.Run(RespondAsync);
-        return _registry.StartAsync();
+        await _registry.StartAsync();
     }
 
-    public async Task DisposeAsync() => await _registry.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _registry.DisposeAsync();
 
     [Fact]
     public async Task Import_OfSubjectsThatWalrusCannotStore_NamesThemAndCopiesTheRest()

@@ -115,13 +115,13 @@ public sealed class CutOffNodeTests(CutOffNodeTests.Outage outage) : IClassFixtu
 
         public int Node { get; private set; }
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             Cluster = await WalrusCluster.StartAsync(nodes: 3);
             Node = await Cluster.CreateTopicAsync();
             await Cluster.IsolateAsync(Node);
         }
 
-        public async Task DisposeAsync() => await Cluster.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
     }
 }

@@ -12,13 +12,13 @@ public sealed class SkippedBatchTests : IAsyncLifetime
 {
     private WalrusCluster _cluster = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await WalrusCluster.StartAsync(nodes: 1);
         await _cluster.CreateTopicAsync(replicas: 1);
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(0)]

@@ -16,13 +16,13 @@ public sealed class ClientWrittenLetterTests : IAsyncLifetime
 
     private string[] Retry => ["groups", "retry", Topic, Group, "--addr", _broker.Address];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { Topics = [.. Topics, new(Own), new("shared")] });
         Client = Connect(_broker.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await _broker.DisposeAsync();

@@ -7,7 +7,7 @@ using static Walrus.Broker.Tests.Queues.Jobs;
 
 namespace Walrus.Broker.Tests.Queues;
 
-public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
+public sealed class DeadLetterRetryTests : IAsyncLifetime
 {
     private readonly TestStore _store = new();
     private WalrusBroker _broker = null!;
@@ -16,20 +16,19 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
 
     private string[] Retry => ["groups", "retry", Topic, Group, "--addr", _broker.Address];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { Topics = Topics, ObjectStore = _store });
         Client = Connect(_broker.Address);
         await Client.SetAsync(DeadLetters);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await _broker.DisposeAsync();
+        _store.Dispose();
     }
-
-    public void Dispose() => _store.Dispose();
 
     [Fact]
     public async Task Retry_OfAMisspeltGroup_NamesTheGroup() =>

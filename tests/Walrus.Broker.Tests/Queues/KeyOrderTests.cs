@@ -12,14 +12,14 @@ public sealed class KeyOrderTests : IAsyncLifetime
     private WalrusBroker _broker = null!;
     private WalrusClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
         _client = Connect(_broker.Address);
         await _client.SetAsync("walrus.share.order=key", "share.auto.offset.reset=earliest", DeadLetters);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _broker.DisposeAsync();

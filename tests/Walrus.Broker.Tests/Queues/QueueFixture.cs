@@ -16,14 +16,14 @@ public abstract class QueueFixture : IAsyncLifetime
 
     protected string Address => Cluster.ConnectionString;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 }, nodes: 1);
         Client = Connect(Address);
         await RunAsync("groups create-queue jobs workers");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await Cluster.DisposeAsync();

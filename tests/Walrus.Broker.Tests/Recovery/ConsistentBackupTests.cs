@@ -10,7 +10,7 @@ using static Walrus.Broker.Tests.Compaction.Table;
 namespace Walrus.Broker.Tests.Recovery;
 
 /// <summary>Backups of a cluster that changes while they run, and backups that meet other data.</summary>
-public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
+public sealed class ConsistentBackupTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
     private WalrusBroker _broker = null!;
@@ -18,15 +18,13 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
 
     private string Target => _folder.File("backups");
 
-    public Task InitializeAsync() => StartAsync("data");
+    public async ValueTask InitializeAsync() => await StartAsync("data");
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        await _client.DisposeAsync();
-        await _broker.DisposeAsync();
+        await StopAsync();
+        _folder.Dispose();
     }
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Backup_OfATransactionThatCommitsDuringTheCopy_LeavesItToTheNextBackup()
@@ -107,12 +105,12 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
     {
         await _client.CreateTopicAsync(Topic);
         await _client.WriteAsync("a=shared");
-        await DisposeAsync();
+        await StopAsync();
         Microsoft.VisualBasic.FileIO.FileSystem.CopyDirectory(_folder.File("data"), _folder.File("snapshot"));
         await StartAsync("data");
         await _client.WriteAsync("a=old");
         await BackupAsync();
-        await DisposeAsync();
+        await StopAsync();
         await StartAsync("snapshot");
         await _client.WriteAsync("a=new");
 
@@ -197,5 +195,11 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
         await WalrusCli.RunAsync("restore", Target, "--addr", target.Address);
         await using WalrusClient client = Connect(target.Address);
         return await client.ScanAsync();
+    }
+
+    private async Task StopAsync()
+    {
+        await _client.DisposeAsync();
+        await _broker.DisposeAsync();
     }
 }

@@ -11,7 +11,8 @@ namespace Walrus.Broker.Tests.Recovery;
 /// draws the topics and the requests. Rollovers, uploads, retention and compaction run at their own pace.
 /// </summary>
 [Trait("Run", "long")]
-public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
+[Trait("Gate", "yes")]
+public sealed class RecoveryPropertyTests : IAsyncDisposable
 {
     private const int Generations = 3;
 
@@ -24,12 +25,9 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
 
     public static TheoryData<int> AllSeeds => [.. Enumerable.Range(1, Seeds.Count(first: 2, all: 12))];
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _cluster.DisposeAsync();
         _backups.Dispose();
         _buckets.ForEach(static bucket => bucket.Dispose());
     }

@@ -12,7 +12,7 @@ public sealed class RestoreTargetTests : IAsyncLifetime
 
     private string Backups => _source.Folder.File("backups");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _source = await Workbench.StartAsync();
         _target = await Workbench.StartAsync();
@@ -21,7 +21,7 @@ public sealed class RestoreTargetTests : IAsyncLifetime
         await RunAsync(_source, "topics create clicks", "put clicks one");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _source.DisposeAsync();
         await _target.DisposeAsync();

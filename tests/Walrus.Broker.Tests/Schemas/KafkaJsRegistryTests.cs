@@ -7,10 +7,10 @@ namespace Walrus.Broker.Tests.Schemas;
 [Trait("Run", "long")]
 public sealed class KafkaJsRegistryTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task KafkaJs_InEachFormat_MakesRoundTrips()
     {
-        Skip.If(InstalledClients.KafkaJsMissing is not null, InstalledClients.KafkaJsMissing);
+        Skip.IfMissing(InstalledClients.KafkaJsMissing);
         WalrusBrokerOptions options = new() { SchemaRegistry = true, Topics = [new("before"), new("after")] };
         await using WalrusBroker broker = await WalrusBroker.StartAsync(options);
         await RoundTripAsync(broker.Address, broker.SchemaRegistryUrl, "before");

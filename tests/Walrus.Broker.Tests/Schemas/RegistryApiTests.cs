@@ -4,22 +4,24 @@ using static Walrus.Broker.Tests.Schemas.RegistryClient;
 
 namespace Walrus.Broker.Tests.Schemas;
 
-public sealed class RegistryApiTests : IAsyncLifetime, IDisposable
+public sealed class RegistryApiTests : IAsyncLifetime
 {
     private const string OnBase = "'references':[{'name':'R','subject':'a/base','version':1}]";
 
     private WalrusBroker _broker = null!;
     private RegistryClient _registry = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { SchemaRegistry = true });
         _registry = new RegistryClient(new Uri(_broker.SchemaRegistryUrl));
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
-
-    public void Dispose() => _registry.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _broker.DisposeAsync();
+        _registry.Dispose();
+    }
 
     [Fact]
     public async Task Avro_WithItsReferencesInline_IsFoundAndServed()

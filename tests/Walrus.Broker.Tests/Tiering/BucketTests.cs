@@ -20,12 +20,12 @@ public abstract class BucketFixture(bool isS3) : IAsyncLifetime
     {
         get
         {
-            Skip.If(_server is null, StoreServer.FindMissing(isS3));
+            Assert.SkipWhen(_server is null, StoreServer.FindMissing(isS3) ?? "The object store has not started.");
             return _server;
         }
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = StoreServer.FindMissing(isS3) is null ? await StoreServer.StartAsync(isS3) : null;
         if (_server is not null && !isS3)
@@ -35,7 +35,7 @@ public abstract class BucketFixture(bool isS3) : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync() => await (_server?.DisposeAsync() ?? default);
+    public async ValueTask DisposeAsync() => await (_server?.DisposeAsync() ?? default);
 
     public IObjectStore Open(string prefix, string? credentials = null) =>
         new ObjectStoreSettings(Server.LocationOf(prefix)) { Endpoint = Server.Endpoint, Credentials = credentials ?? Server.Credentials }
@@ -47,15 +47,17 @@ public sealed class SeaweedFs() : BucketFixture(isS3: true);
 public sealed class Azurite() : BucketFixture(isS3: false);
 
 [Trait("Run", "long")]
+[Trait("Part", "buckets")]
 public sealed class S3StoreTests(SeaweedFs bucket) : BucketTests(bucket), IClassFixture<SeaweedFs>;
 
 [Trait("Run", "long")]
+[Trait("Part", "buckets")]
 public sealed class AzureStoreTests(Azurite bucket) : BucketTests(bucket), IClassFixture<Azurite>;
 
 /// <summary>The contract on a real server, and the programs with its flags.</summary>
 public abstract class BucketTests(BucketFixture bucket) : ObjectStoreContract
 {
-    [SkippableFact]
+    [Fact]
     public async Task List_OfMoreThanOnePage_ReturnsAllKeys()
     {
         using IObjectStore store = Open();
@@ -66,7 +68,7 @@ public abstract class BucketTests(BucketFixture bucket) : ObjectStoreContract
         (await KeysAsync(store, "t/")).ShouldBe(keys);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Backup_ToTheBucket_IsIncrementalVerifiedPrunedAndRestored()
     {
         string[] target = bucket.Server.CliArguments("backups/daily");
@@ -92,7 +94,9 @@ public abstract class BucketTests(BucketFixture bucket) : ObjectStoreContract
         (await restored.StateAsync("large")).Partitions[0].EndOffset.ShouldBe(400);
     }
 
-    [SkippableFact]
+    [Fact]
+    [Trait("Gate", "yes")]
+    [Trait("Native", "yes")]
     public async Task Node_WithTierFlags_UploadsAndIsRebuiltFromTheBucket()
     {
         using TempDirectory data = new();

@@ -5,25 +5,24 @@ using static Walrus.Broker.Tests.Compaction.Table;
 
 namespace Walrus.Broker.Tests.Tiering;
 
-public sealed class FailingStoreTests : IAsyncLifetime, IDisposable
+public sealed class FailingStoreTests : IAsyncLifetime
 {
     private readonly TestStore _store = new();
     private WalrusBroker _broker = null!;
     private WalrusClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { ObjectStore = _store });
         _client = Connect(_broker.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await _broker.DisposeAsync();
+        _store.Dispose();
     }
-
-    public void Dispose() => _store.Dispose();
 
     [Fact]
     public async Task Store_WhileDown_StopsNoWriteOrLocalRead_AndTheStatusSaysSo()

@@ -23,10 +23,10 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
         await Should.ThrowAsync<ArgumentException>(() => store.DeleteAsync(key, default));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Put_WhoseFlushFails_ThrowsAndLeavesNoObject()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         using FolderObjectStore store = new(_folder.Path);
         File.CreateSymbolicLink(_folder.File("a.part"), "/dev/zero"); // The device accepts writes, but no flush.
 
@@ -35,10 +35,10 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
         Directory.GetFileSystemEntries(_folder.Path).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Requests_ToAHungFolder_CanBeCancelled()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         string[] pipes = [_folder.File("a"), _folder.File("b.part")]; // Opening a named pipe blocks until its other end is open.
         await using ChildProcess mkfifo = ChildProcess.Start("mkfifo", pipes, _folder.Path);
         (await mkfifo.WaitForExitAsync()).ShouldBe(0);

@@ -7,14 +7,15 @@ using static Walrus.Broker.Tests.Compaction.Table;
 namespace Walrus.Broker.Tests.Tiering;
 
 [Trait("Run", "long")]
+[Trait("Part", "buckets")]
 public sealed class FullDiskTierTests
 {
     /// <summary>The segment holds the producer state until its successor has a snapshot, which must therefore fit on a full disk.</summary>
-    [SkippableFact]
+    [Fact]
     public async Task Disk_ThatOneSegmentOfAnIdempotentProducerFills_IsFreedByItsUpload()
     {
         using TempMount? disk = TempMount.TryCreate("tmpfs", "size=32m", out string reason);
-        Skip.If(disk is null, reason);
+        Assert.SkipWhen(disk is null, reason);
         using TempDirectory tier = new();
         await using NodeProcess node =
             await NodeProcess.StartAsync(NodeSettings.SmallJournal(Path.Combine(disk.Path, "data")) with { Flags = ["--tier", tier.Path] });

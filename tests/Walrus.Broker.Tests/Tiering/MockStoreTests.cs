@@ -10,9 +10,9 @@ public abstract class MockStoreTests(MockBucket bucket) : ObjectStoreContract, I
 {
     protected MockBucket Bucket => bucket;
 
-    public Task InitializeAsync() => bucket.StartAsync();
+    public async ValueTask InitializeAsync() => await bucket.StartAsync();
 
-    public async Task DisposeAsync() => await bucket.DisposeAsync();
+    public async ValueTask DisposeAsync() => await bucket.DisposeAsync();
 
     protected override IObjectStore Open() => Open($"{Guid.NewGuid()}");
 

@@ -7,7 +7,7 @@ public abstract class ObjectStoreContract
 {
     private const int Part = ObjectStoreExtensions.PartBytes;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(0)]
     [InlineData(1_000)]
     [InlineData(Part)]
@@ -32,7 +32,7 @@ public abstract class ObjectStoreContract
         (await store.ListUploadsAsync("", default).ToArrayAsync()).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task MissingObject_IsNullForReads_AndNoErrorForDelete()
     {
         using IObjectStore store = Open();
@@ -46,7 +46,7 @@ public abstract class ObjectStoreContract
         (await store.ListAsync("", default).ToArrayAsync()).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task ExistingKey_IsReplacedByPut_ButNotByTryCreate()
     {
         using IObjectStore store = Open();
@@ -59,7 +59,7 @@ public abstract class ObjectStoreContract
         (await store.ListAsync("", default).ToArrayAsync()).ShouldBe([new ObjectInfo("a", 3)]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task List_WithAPrefix_ReturnsExactlyTheKeysThatStartWithIt()
     {
         using IObjectStore store = Open();
@@ -75,7 +75,7 @@ public abstract class ObjectStoreContract
         (await KeysAsync(store, "v/")).ShouldBeEmpty();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Upload_WhoseContentFails_LeavesNoObject_AndNothingAfterItsAbort()
     {
         using IObjectStore store = Open();
@@ -99,7 +99,7 @@ public abstract class ObjectStoreContract
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Request_ThatTheStoreRejects_ThrowsAndNamesTheObject()
     {
         using IObjectStore store = OpenRejecting();

@@ -8,7 +8,7 @@ using static Walrus.Broker.Tests.Compaction.Table;
 namespace Walrus.Broker.Tests.Tiering;
 
 /// <summary>What <c>restore --adopt</c> may lose, and what it must not bring back.</summary>
-public sealed class RebuildLossTests : IAsyncLifetime, IDisposable
+public sealed class RebuildLossTests : IAsyncLifetime
 {
     private readonly TestStore _store = new();
     private WalrusBroker _broker = null!;
@@ -16,19 +16,17 @@ public sealed class RebuildLossTests : IAsyncLifetime, IDisposable
 
     private string[] Adopt => ["restore", _store.Location, "--adopt", "--addr", _broker.Address];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await WalrusBroker.StartAsync(new() { ObjectStore = _store, SchemaRegistry = true });
         _client = Connect(_broker.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        await _client.DisposeAsync();
-        await _broker.DisposeAsync();
+        await StopAsync();
+        _store.Dispose();
     }
-
-    public void Dispose() => _store.Dispose();
 
     [Fact]
     public async Task Transaction_ThatSpansTheCompactedSegmentsEnd_IsWhole()
@@ -174,8 +172,14 @@ public sealed class RebuildLossTests : IAsyncLifetime, IDisposable
     private async Task LoseClusterAsync()
     {
         _store.IsDown = true;
-        await DisposeAsync();
+        await StopAsync();
         _store.IsDown = false;
         await InitializeAsync();
+    }
+
+    private async Task StopAsync()
+    {
+        await _client.DisposeAsync();
+        await _broker.DisposeAsync();
     }
 }

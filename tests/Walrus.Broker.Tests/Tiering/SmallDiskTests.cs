@@ -5,13 +5,14 @@ using Walrus.Client;
 using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
-using Xunit.Abstractions;
+using Xunit.Sdk;
 
 namespace Walrus.Broker.Tests.Tiering;
 
 /// <summary>Three processes with 2 GiB disks take ten times as much. Needs root, SeaweedFS and 30 GiB of free space.</summary>
 [Trait("Run", "long")]
-public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
+[Trait("Part", "buckets")]
+public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncDisposable
 {
     private const string Topic = "history";
     private const int Partitions = 6;
@@ -20,8 +21,7 @@ public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(40);
 
-    /// <summary><c>WALRUS_TIER_GIB</c> selects the size. <c>make test-all</c> runs it with 20.</summary>
-    private static readonly long Records = (long)(double.Parse(Environment.GetEnvironmentVariable("WALRUS_TIER_GIB") ?? "1") * 16_384);
+    private static readonly long Records = Sizes.Of("WALRUS_TIER_GIB", 1, full: 20) * 16_384L;
 
     private readonly NodeProcess?[] _nodes = new NodeProcess?[3];
     private readonly List<TempMount> _disks = [];
@@ -32,22 +32,20 @@ public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
 
     private string Servers => string.Join(',', _ports.Select(static port => $"127.0.0.1:{port.Client}"));
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await KillAllAsync();
         _disks.ForEach(static disk => disk.Dispose());
         await (_store?.DisposeAsync() ?? default);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task History_LargerThanTheDisks_SurvivesKillsAStoppedStoreAndTheLossOfAllDisks()
     {
-        Skip.If(StoreServer.FindMissing(isS3: true) is not null, StoreServer.FindMissing(isS3: true));
+        Skip.IfMissing(StoreServer.FindMissing(isS3: true));
         while (_disks.Count < 3)
         {
-            _disks.Add(TempMount.TryCreateOnImage("ext4", DiskBytes, out string reason) ?? throw new SkipException(reason));
+            _disks.Add(TempMount.TryCreateOnImage("ext4", DiskBytes, out string reason) ?? throw SkipException.ForSkip(reason));
         }
 
         _store = await StoreServer.StartAsync(isS3: true);

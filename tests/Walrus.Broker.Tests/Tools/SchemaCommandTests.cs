@@ -86,11 +86,11 @@ public sealed class SchemaCommandTests
         JToken.DeepEquals(await deserializer.DeserializeAsync(bytes, isNull: false, Value), JObject.Parse(Order)).ShouldBeTrue();
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Produce_WithAProtobufSchema_IsReadByConfluentsPythonDeserializer()
     {
-        Skip.IfNot(File.Exists(InstalledClients.Python), InstalledClients.Missing("confluent-kafka-python"));
+        Assert.SkipUnless(File.Exists(InstalledClients.Python), InstalledClients.Missing("confluent-kafka-python"));
         await using Workbench bench = await Workbench.StartAsync(Orders);
         bench.Write("customer.proto", "syntax = 'proto3'; message Customer { string name = 1; }");
         bench.Write("order.proto", """

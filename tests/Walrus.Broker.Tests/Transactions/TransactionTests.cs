@@ -4,7 +4,6 @@ using Walrus.Broker.Tests.Compaction;
 using Walrus.Client;
 using Walrus.Kafka;
 using Walrus.Protocol;
-using Xunit.Abstractions;
 using static Walrus.Broker.Tests.Compaction.Table;
 
 namespace Walrus.Broker.Tests.Transactions;

@@ -61,7 +61,7 @@ public sealed class QueueHostingTests : TypedClientFixture
     {
         using IHost host = Build(setting);
 
-        Exception failure = await Record.ExceptionAsync(() => host.StartAsync());
+        Exception failure = (await Record.ExceptionAsync(() => host.StartAsync())).ShouldNotBeNull();
 
         failure.Message.ShouldMention(term);
         failure.ToString().ShouldNotContain("hidden");

@@ -10,13 +10,13 @@ public abstract class TypedClientFixture : IAsyncLifetime
 
     protected WalrusConnection Connection { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Server = await WalrusBroker.StartAsync();
         Connection = new(Server.Address);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Connection.DisposeAsync();
         await Server.DisposeAsync();

@@ -12,13 +12,13 @@ public sealed class BrokenOutputTests(ConversionTests.Server server) : IClassFix
 
     private WalrusClient Client { get; } = new(new WalrusClientOptions { Address = server.Broker.Address });
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Client.CreateTopicAsync(_topic);
         await Task.WhenAll(Enumerable.Range(0, Jobs).Select(job => Client.PutAsync(_topic, $"{job}").AsTask()));
     }
 
-    public async Task DisposeAsync() => await Client.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Client.DisposeAsync();
 
     [Theory]
     [InlineData("consume $ --group $", "", false, 0)]

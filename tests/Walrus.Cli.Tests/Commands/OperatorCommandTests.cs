@@ -1,4 +1,4 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Cluster;
 using Walrus.Cli.Tests.Broker;
 using static Walrus.Cli.Tests.Commands.OneShotTests;
 

@@ -220,8 +220,8 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
     {
         public WalrusBroker Broker { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Broker = await WalrusBroker.StartAsync();
+        public async ValueTask InitializeAsync() => Broker = await WalrusBroker.StartAsync();
 
-        public async Task DisposeAsync() => await Broker.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
     }
 }

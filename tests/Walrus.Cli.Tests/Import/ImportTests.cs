@@ -384,7 +384,7 @@ public sealed class ImportTests
             """.ReplaceLineEndings("\n"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("mknod out c 1 3", "test -c out")]
     [InlineData("mkfifo out; timeout 2m cat out >copy 2>&1 &", "test -p out")]
     [InlineData("touch target; ln -s target out", "test -L out && grep -qx a target")]
@@ -394,7 +394,7 @@ public sealed class ImportTests
         await using var broker = new FakeBroker();
         broker.Register("logs", 1);
         broker.Put("logs", "a");
-        Skip.IfNot(OperatingSystem.IsLinux() && await RunAsync(create) == 0, "Needs Linux, and root for a device.");
+        Assert.SkipUnless(OperatingSystem.IsLinux() && await RunAsync(create) == 0, "Needs Linux, and root for a device.");
 
         var result = await OneShotTests.Run(broker, "export", "logs", directory.File("out"));
 

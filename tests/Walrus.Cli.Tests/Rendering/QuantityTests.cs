@@ -1,5 +1,5 @@
 using Walrus.Cli.Import;
-using Walrus.Cli.Settings;
+using Walrus.Cli.Records;
 using Walrus.Cli.Topics;
 
 namespace Walrus.Cli.Tests.Rendering;

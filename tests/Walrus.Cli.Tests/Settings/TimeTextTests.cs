@@ -47,11 +47,11 @@ public sealed class TimeTextTests
     [InlineData("2027-01-15T08:00:00.000000001Z", 1)]
     [InlineData("2027-01-15", -8 * 3_600_000)]
     public void Date_AsDatabasesAndLanguagesPrintIt_IsParsedAndNeverEarly(string text, long afterEight) =>
-        DateText.Parse(text, roundsUp: true).ShouldBe(Eight + afterEight);
+        TimeText.Parse(text).ShouldNotBeNull().ToUnixMilliseconds(roundsUp: true).ShouldBe(Eight + afterEight);
 
     [Fact]
     public void Date_ForAPosition_DropsWhatIsBelowAMillisecond() =>
-        DateText.Parse("2027-01-15T08:00:00.0019Z", roundsUp: false).ShouldBe(Eight + 1);
+        TimeText.Parse("2027-01-15T08:00:00.0019Z").ShouldNotBeNull().ToUnixMilliseconds(roundsUp: false).ShouldBe(Eight + 1);
 
     [Theory]
     [InlineData("2027-01-15 08:00 CET")]
@@ -59,5 +59,21 @@ public sealed class TimeTextTests
     [InlineData("2027-01-15T08:00+25")]
     [InlineData("2027-01-15T08:00.5Z")]
     [InlineData("1800000000000")]
-    public void Date_MalformedOrInANamedZone_IsRejected(string text) => DateText.Parse(text, roundsUp: true).ShouldBeNull();
+    public void Date_MalformedOrInANamedZone_IsRejected(string text) => TimeText.Parse(text).ShouldBeNull();
+
+    [Theory]
+    [InlineData("2027-01-15T08:00:00", true, false)]
+    [InlineData("2027-01-15T08:00:00.5-05:30", true, true)]
+    [InlineData("2027-01-15T08:00Z", false, true)]
+    [InlineData("2027-01-15 08:00:00", false, false)]
+    [InlineData("2027-01-15T08:00:00,5Z", false, true)]
+    [InlineData("2027-01-15T08:00:00+0100", false, true)]
+    [InlineData("2027-01-15T08:00:00 UTC", false, true)]
+    [InlineData("2027-01-15", false, false)]
+    public void Date_InEachForm_TellsWhetherItIsStandardAndHasAZone(string text, bool isStandard, bool hasZone)
+    {
+        TimeText time = TimeText.Parse(text).ShouldNotBeNull();
+
+        (time.IsStandard, time.HasZone).ShouldBe((isStandard, hasZone));
+    }
 }

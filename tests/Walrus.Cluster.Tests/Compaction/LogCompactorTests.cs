@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Sealing;
 using static Walrus.Cluster.Tests.Compaction.CompactedScene;
 

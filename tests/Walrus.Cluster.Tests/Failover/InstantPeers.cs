@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Failover;
 
 /// <summary>Replicas that all have the same: whoever is asked promises at once.</summary>

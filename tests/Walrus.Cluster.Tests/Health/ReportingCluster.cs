@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Health;
 
 /// <summary>The health trackers of a cluster, which exchange their reports in virtual time.</summary>

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Health;

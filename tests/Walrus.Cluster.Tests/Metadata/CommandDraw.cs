@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Security;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Metadata;

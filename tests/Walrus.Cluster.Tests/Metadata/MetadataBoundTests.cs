@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Metadata;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Metadata;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Placement;

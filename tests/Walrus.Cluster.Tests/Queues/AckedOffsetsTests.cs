@@ -1,3 +1,4 @@
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Queues.Cursors.CursorDraw;
 

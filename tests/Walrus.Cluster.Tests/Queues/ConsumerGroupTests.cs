@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using static Walrus.Cluster.Tests.Scene;
 

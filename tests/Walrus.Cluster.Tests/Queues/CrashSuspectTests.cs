@@ -1,3 +1,6 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+
 namespace Walrus.Cluster.Tests.Queues;
 
 public sealed class CrashSuspectTests

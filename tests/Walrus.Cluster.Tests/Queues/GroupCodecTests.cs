@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using FsCheck.Fluent;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Queues.Cursors.CursorDraw;

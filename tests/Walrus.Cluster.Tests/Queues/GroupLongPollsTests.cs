@@ -1,3 +1,4 @@
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using static Walrus.Cluster.Tests.Scene;
 

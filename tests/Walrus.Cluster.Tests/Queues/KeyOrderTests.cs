@@ -1,3 +1,5 @@
+using Walrus.Cluster.Queues;
+
 namespace Walrus.Cluster.Tests.Queues;
 
 public sealed class KeyOrderTests

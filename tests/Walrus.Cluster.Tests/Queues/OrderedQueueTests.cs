@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
+using Walrus.Testing;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Queues;
@@ -94,7 +97,7 @@ public sealed class OrderedQueueTests
     public void MillionRecords_OfOneKey_StayWithinTheLockLimitAndAreReadOnce() => Run(async cluster =>
     {
         const int Records = 1_000_000, Locks = 2_000, RecordsPerRead = 500;
-        int drained = Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? Records : 3_000;
+        int drained = Sizes.AreFull ? Records : 3_000;
         cluster[1].Reader.EntriesMax = RecordsPerRead;
         cluster.Put(Logs, new byte[Records]);
 

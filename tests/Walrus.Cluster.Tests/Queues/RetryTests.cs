@@ -1,4 +1,6 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Cluster.Tests.Queues;

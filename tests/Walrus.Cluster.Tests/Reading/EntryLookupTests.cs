@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Scene;
 

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Storage;
 using Walrus.Testing;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Failover;
 using Walrus.Cluster.Tests.Sealing;
 using static Walrus.Cluster.Tests.Scene;

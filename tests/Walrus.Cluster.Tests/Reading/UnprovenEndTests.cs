@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Failover;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Testing;
@@ -18,9 +20,9 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     private readonly ManualTime _time = new();
     private FakeReplicas _replicas = null!;
 
-    public async Task InitializeAsync() => _replicas = await FakeReplicas.OpenAsync();
+    public async ValueTask InitializeAsync() => _replicas = await FakeReplicas.OpenAsync();
 
-    public async Task DisposeAsync() => await _replicas.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _replicas.DisposeAsync();
 
     [Theory]
     [InlineData(ReplicaReadStatus.Unreadable, AckPolicy.Quorum)]

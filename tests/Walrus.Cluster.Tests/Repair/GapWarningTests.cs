@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Failover;
 using Walrus.Cluster.Tests.Sealing;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Scene;

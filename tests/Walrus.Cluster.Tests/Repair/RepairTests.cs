@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Storage;
 using Walrus.Testing;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using Walrus.Testing;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using Walrus.Peers;
 using Walrus.Testing;
@@ -19,7 +21,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
     private readonly List<PartitionRouter> _routers = [];
     private readonly List<SharedCursors> _cursors = [];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         for (int id = 1; id <= 2; id++)
         {
@@ -43,10 +45,10 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             _networks.Add(network);
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         for (int i = 0; i < _networks.Count; i++)
         {

@@ -1,9 +1,12 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using Walrus.Storage;
 using Walrus.Storage.Format;
 using Walrus.Testing;
 using static Walrus.Cluster.Tests.Scene;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Cluster.Tests.Routing;
 

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Replication.Hosts;
 using static Walrus.Cluster.Tests.Scene;
 

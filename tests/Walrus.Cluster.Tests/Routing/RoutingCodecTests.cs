@@ -1,4 +1,6 @@
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Peers;
 
 namespace Walrus.Cluster.Tests.Routing;

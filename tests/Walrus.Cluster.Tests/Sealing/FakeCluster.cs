@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster.Tests.Sealing;
 

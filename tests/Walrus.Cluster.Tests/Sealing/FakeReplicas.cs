@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 using Walrus.Testing;
 

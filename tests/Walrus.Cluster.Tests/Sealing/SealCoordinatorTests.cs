@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Sealing;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Failover;
 using Walrus.Peers;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Compaction;
 using Walrus.ObjectStorage;
 using static Walrus.Cluster.Tests.Compaction.CompactedScene;

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>A segment's only two replicas cannot reach each other, while node 1, the metadata leader, reaches both.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>What a node knows, and its way to propose: neither while it is cut off.</summary>

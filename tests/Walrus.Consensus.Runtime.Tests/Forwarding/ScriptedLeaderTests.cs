@@ -8,7 +8,7 @@ using static Walrus.Consensus.Runtime.Tests.Bench.SoloHost;
 namespace Walrus.Consensus.Runtime.Tests.Forwarding;
 
 /// <summary>A follower whose peers are the test: what they answer, or do not, decides what becomes of a proposal.</summary>
-public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
+public sealed class ScriptedLeaderTests : IAsyncDisposable
 {
     private readonly MemoryNetwork _memory = new();
     private readonly ConcurrentQueue<NodeId> _asked = new();
@@ -124,9 +124,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         await Should.ThrowAsync<InvalidOperationException>(client.ProposeAsync(new byte[1], CancellationToken.None).AsTask());
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _over.CancelAsync();
         if (_solo is not null)
@@ -138,9 +136,9 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         {
             await network.DisposeAsync();
         }
-    }
 
-    public void Dispose() => _over.Dispose();
+        _over.Dispose();
+    }
 
     private static PeerReply? NotLeader(NodeId named) => Reply(new RaftResult(RaftOutcome.NotLeader, Leader: named));
 

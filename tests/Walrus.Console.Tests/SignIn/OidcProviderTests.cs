@@ -6,13 +6,15 @@ namespace Walrus.Console.Tests.SignIn;
 
 /// <summary>The cases that need oidc-provider's settings, some of them behind nginx.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "sign-in")]
+[Trait("Native", "yes")]
 public sealed class OidcProviderTests(OidcProviderCluster cluster) : IClassFixture<OidcProviderCluster>
 {
     private const string Orders = "api/v1/topics/orders";
 
     private readonly OidcProvider _provider = cluster.Reset();
 
-    [SkippableFact]
+    [Fact]
     public async Task AccessToken_ThatIsOpaque_IsRejectedWithTheFix()
     {
         using TempDirectory home = new();
@@ -25,7 +27,7 @@ public sealed class OidcProviderTests(OidcProviderCluster cluster) : IClassFixtu
         login.Errors.ShouldMention("another account", "--sign-in-parameter");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(2_000, false)]
     [InlineData(8_000, true)]
     public async Task Session_BehindNginx_StartsRefreshesStreamsAndEnds(int refreshTokenChars, bool hasTheManualsBuffers)
@@ -45,7 +47,7 @@ public sealed class OidcProviderTests(OidcProviderCluster cluster) : IClassFixtu
         await agent.ExpectAsync(HttpStatusCode.Unauthorized, Orders);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task SignIn_TooLargeForNginxsDefaults_LogsTheSetting()
     {
         await using Nginx nginx = await StartNginxAsync(hasTheManualsBuffers: false);
@@ -59,7 +61,7 @@ public sealed class OidcProviderTests(OidcProviderCluster cluster) : IClassFixtu
 
     private async Task<Nginx> StartNginxAsync(bool hasTheManualsBuffers)
     {
-        Skip.If(Nginx.Missing is not null, Nginx.Missing);
+        Skip.IfMissing(Nginx.Missing);
         Nginx nginx = await Nginx.StartAsync(cluster.Nodes[0].Http, cluster.Nodes[1].Http, hasTheManualsBuffers);
         await _provider.RegisterAsync("console", "first", [.. cluster.Consoles, nginx.Root]);
         return nginx;

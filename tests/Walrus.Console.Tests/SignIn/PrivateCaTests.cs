@@ -5,6 +5,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.Console.Tests.SignIn;
 
 /// <summary>A provider as a company runs Keycloak: with a private CA, and perhaps without offline access.</summary>
+[Trait("Native", "yes")]
 public sealed class PrivateCaTests(PrivateCaCluster cluster) : IClassFixture<PrivateCaCluster>, IDisposable
 {
     private readonly OpenIddictProvider _provider = (OpenIddictProvider)cluster.Reset();

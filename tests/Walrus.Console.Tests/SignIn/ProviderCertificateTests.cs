@@ -3,6 +3,7 @@ using Walrus.Testing.Network;
 
 namespace Walrus.Console.Tests.SignIn;
 
+[Trait("Native", "yes")]
 public sealed class ProviderCertificateTests
 {
     [Theory]

@@ -8,7 +8,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.Console.Tests.SignIn;
 
 /// <summary>Two node processes that trust a provider. Its person's group may describe the topic orders.</summary>
-public abstract class SignInCluster : IAsyncLifetime, IDisposable
+public abstract class SignInCluster : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
 
@@ -27,7 +27,7 @@ public abstract class SignInCluster : IAsyncLifetime, IDisposable
 
     private protected virtual string[] Flags => [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Missing is not null)
         {
@@ -62,7 +62,7 @@ public abstract class SignInCluster : IAsyncLifetime, IDisposable
     /// <summary>Undoes a previous test's changes. The person has more groups than fit in a cookie.</summary>
     internal virtual IProvider Reset()
     {
-        Skip.If(Missing is not null, Missing);
+        Skip.IfMissing(Missing);
         Provider.IsDown = false;
         Provider.RejectsPerson = false;
         Provider.ExpiresAtOnce = false;
@@ -88,7 +88,7 @@ public abstract class SignInCluster : IAsyncLifetime, IDisposable
         return await cli.FinishAsync();
     }
 
-    public async Task DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         if (Missing is null)
         {
@@ -96,15 +96,9 @@ public abstract class SignInCluster : IAsyncLifetime, IDisposable
             await Provider.DisposeAsync();
             await Admin.DisposeAsync();
         }
-    }
 
-    public void Dispose()
-    {
-        Dispose(disposing: true);
-        GC.SuppressFinalize(this);
+        _folder.Dispose();
     }
-
-    protected virtual void Dispose(bool disposing) => _folder.Dispose();
 
     private protected abstract Task<IProvider> StartProviderAsync();
 }
@@ -130,11 +124,11 @@ public sealed class PrivateCaCluster : SignInCluster
 
     private protected override string[] Flags => ["--token-ca", Authority.File];
 
-    protected override void Dispose(bool disposing)
+    public override async ValueTask DisposeAsync()
     {
+        await base.DisposeAsync();
         Certificate.Dispose();
         Authority.Dispose();
-        base.Dispose(disposing);
     }
 
     private protected override async Task<IProvider> StartProviderAsync() => await OpenIddictProvider.StartAsync(Certificate);

@@ -17,7 +17,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
     private readonly IProvider _provider = cluster.Reset();
     private readonly UserAgent _agent = new(cluster.Consoles[0]);
 
-    [SkippableFact]
+    [Fact]
     public async Task Person_InABrowser_SignsInStaysSignedInAndSignsOut()
     {
         int signOuts = _provider.SignOuts;
@@ -39,7 +39,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
             static line => line.Contains("7f3a (operator1) at 127.0.0.1 signed out", StringComparison.Ordinal));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Buttons_OfAPerson_FollowTheGrantsOnEachTopic()
     {
         _provider.Groups = ["ops", "editors"];
@@ -59,7 +59,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         cluster.Nodes[0].Log.ShouldNotContain("may not see users and grants");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Person_WithoutGrants_IsToldWhatToAskFor()
     {
         _provider.Groups = [];
@@ -74,7 +74,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Window_OnAnotherNode_EndsAfterALogoutElsewhere()
     {
         await using Visitor visitor = await SignInWithABrowserAsync("/topics");
@@ -88,7 +88,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await visitor.SeesAsync("you logged out in another window");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task LiveStream_AfterALogout_Ends()
     {
         await SignInAsync();
@@ -99,7 +99,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         (await events.ReadToEndAsync().Soon()).ShouldContain("event: expired");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("/topics?name=orders", "/topics?name=orders")]
     [InlineData("https://foreign.invalid/", "/")]
     [InlineData("//foreign.invalid", "/")]
@@ -113,7 +113,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         _agent.Cookies.Length.ShouldBeLessThan(1_000 + IdTokenChars);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("state")]
     [InlineData("nonce")]
     public async Task Callback_WithAChangedParameter_IsRejected(string name)
@@ -125,7 +125,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await ExpectAsync(HttpStatusCode.Unauthorized);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Callback_InAnotherBrowser_IsRejected()
     {
         using UserAgent other = new(cluster.Consoles[0]);
@@ -133,7 +133,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         (await other.ExpectAsync(HttpStatusCode.Forbidden, await _agent.AuthorizeAsync())).ShouldContain("this browser");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Callback_RepeatedByTheBackButton_LeadsToTheConsoleUntilTheLogout()
     {
         string request = await _agent.FollowAsync("sign-in?prompt=consent");
@@ -147,7 +147,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await ExpectAsync(HttpStatusCode.Unauthorized);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Name_LimitedToCertificates_EndsItsSessionAndOffersAnotherAccount()
     {
         await SignInAsync();
@@ -171,7 +171,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Session_WithConcurrentRequestsAfterExpiry_RefreshesOnceAndGetsNewGroups()
     {
         _provider.ExpiresAtOnce = true;
@@ -187,7 +187,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         _provider.Refreshes.ShouldBe(before + 1);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Session_WhenTheProviderRejectsTheRefresh_EndsAndKeepsTheReason()
     {
         _provider.ExpiresAtOnce = true;
@@ -201,7 +201,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await ExpectAsync(HttpStatusCode.Unauthorized);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Session_WhileTheProviderIsDown_WaitsAndPasswordsWork()
     {
         await SignInAsync();
@@ -217,7 +217,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await session.ExpectAsync(HttpStatusCode.OK, Orders);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Session_AfterTheSigningKeyAndClientSecretRotate_Continues()
     {
         _provider.ExpiresAtOnce = true;
@@ -234,7 +234,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await SignInAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Session_AfterTheClusterSecretRotates_Ends()
     {
         await SignInAsync();
@@ -246,7 +246,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await ExpectAsync(HttpStatusCode.OK);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task CopiedCookie_AfterTheSignOut_CannotRefresh()
     {
         await SignInAsync();
@@ -258,7 +258,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await copy.ExpectAsync(HttpStatusCode.Unauthorized, $"{cluster.Consoles[1]}{Orders}");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cli_ByTheDeviceFlow_LogsInRefreshesAndLogsOut()
     {
         using TempDirectory home = new();
@@ -277,7 +277,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         (await cluster.RunCliAsync(home, ["topics"])).Errors.ShouldContain("has ended the saved login");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cli_WhileTheProviderIsDown_UsesItsTokenUntilItExpires()
     {
         using TempDirectory home = new();
@@ -299,7 +299,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Cli_WhenThePersonDeclines_FailsAndSavesNothing()
     {
         using TempDirectory home = new();
@@ -326,7 +326,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
 
     private async Task<Visitor> SignInWithABrowserAsync(string path)
     {
-        Skip.If(Browser.Missing is not null, Browser.Missing);
+        Skip.IfMissing(Browser.Missing);
         Visitor visitor = await scene.VisitAsync(cluster.Consoles[0], path);
         visitor.Provider = _provider.Issuer;
         await visitor.LeaveByAsync("single sign-on");
@@ -336,10 +336,13 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
 }
 
 [Collection(SceneCollection.Name)]
+[Trait("Native", "yes")]
 public sealed class OpenIddictSignInTests(Scene scene, OpenIddictCluster cluster)
     : SignInTests(scene, cluster), IClassFixture<OpenIddictCluster>;
 
 [Trait("Run", "long")]
+[Trait("Part", "sign-in")]
 [Collection(SceneCollection.Name)]
+[Trait("Native", "yes")]
 public sealed class OidcProviderSignInTests(Scene scene, OidcProviderCluster cluster)
     : SignInTests(scene, cluster), IClassFixture<OidcProviderCluster>;

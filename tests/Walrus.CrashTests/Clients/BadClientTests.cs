@@ -3,7 +3,6 @@ using Walrus.Client;
 using Walrus.CrashTests.Processes;
 using Walrus.Testing.Processes;
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.CrashTests.Clients;
 
@@ -15,11 +14,11 @@ public sealed class BadClientTests(ITestOutputHelper output)
     private const int HalfFrames = 200;
     private const long RssAnonBytesMax = 300L * 1024 * 1024;
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Node_FiveThousandIdleConnections_ServesAndStaysSmall()
     {
-        Skip.If(OpenFilesMax() < IdleConnections + 1_000, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");
+        Assert.SkipWhen(OpenFilesMax() < IdleConnections + 1_000, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");
         using TempDirectory directory = new();
         await using NodeProcess node = await NodeProcess.StartAsync(NodeSettings.SmallJournal(directory.File("data")));
         await using MemoryWatch memory = new(node);

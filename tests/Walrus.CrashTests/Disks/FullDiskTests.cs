@@ -14,20 +14,20 @@ public sealed class FullDiskTests
     // Entries have about 600 bytes, journal files 1 MiB.
     private const int EntriesBeyondAFile = 2_500;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("each")]
     [InlineData("200ms")]
     public Task Put_OnAFullDisk_IsRefusedUntilThereIsRoom_AndNothingAcceptedIsLost(string fsync) => FillAndFreeAsync(fsync);
 
     /// <summary>This case differs from "200ms" only in having no background flush, which does nothing on tmpfs.</summary>
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public Task Put_OnAFullDiskWithoutFlushes_IsRefusedUntilThereIsRoom_AndNothingAcceptedIsLost() => FillAndFreeAsync("none");
 
     private static async Task FillAndFreeAsync(string fsync)
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=32m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data")) with { Fsync = fsync };
         Ballast first = new(Path.Combine(mount.Path, "ballast-1"), BallastBytes);
         Ballast second = new(Path.Combine(mount.Path, "ballast-2"), BallastBytes);
@@ -61,11 +61,11 @@ public sealed class FullDiskTests
         await entries.VerifyAsync(after);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Start_OnAFullDisk_IsRefusedOrTakesNothing_AndWithRoomEverythingIsThere()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=16m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data"));
         Ballast ballast = new(Path.Combine(mount.Path, "ballast"), BallastBytes);
         AcceptedEntries entries = new();
@@ -89,7 +89,7 @@ public sealed class FullDiskTests
     /// Another program has taken the last byte since the node was killed: it starts all the same, so that somebody can make room through
     /// it.
     /// </summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("tmpfs")]
     [InlineData("ext4")]
     [InlineData("btrfs")]
@@ -100,7 +100,7 @@ public sealed class FullDiskTests
         using TempMount? mount = type == "tmpfs"
             ? TempMount.TryCreate(type, "size=32m", out string reason)
             : TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data"));
         AcceptedEntries entries = new();
         await using (NodeProcess node = await NodeProcess.StartAsync(settings))
@@ -129,7 +129,7 @@ public sealed class FullDiskTests
     /// The journal's files share their blocks with a copy, where the file system can do that, so that overwriting them needs room. A
     /// container's own files lie on an overlay, which does not tell what is below it.
     /// </summary>
-    [SkippableTheory]
+    [Theory]
     [Trait("Run", "long")]
     [InlineData("btrfs", false, "each")]
     [InlineData("btrfs", false, "none")]
@@ -142,12 +142,12 @@ public sealed class FullDiskTests
         string type, bool isOverlaid, string fsync)
     {
         using TempMount? volume = TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out string reason);
-        Skip.If(volume is null, reason);
+        Assert.SkipWhen(volume is null, reason);
         string Below(string name) => Directory.CreateDirectory(Path.Combine(volume.Path, name)).FullName;
         using TempMount? overlay = isOverlaid
             ? TempMount.TryCreate("overlay", $"lowerdir={Below("lower")},upperdir={Below("upper")},workdir={Below("work")}", out reason)
             : null;
-        Skip.If(isOverlaid && overlay is null, reason);
+        Assert.SkipWhen(isOverlaid && overlay is null, reason);
         string top = (overlay ?? volume).Path;
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(top, "data")) with { Fsync = fsync };
         AcceptedEntries entries = new();
@@ -186,12 +186,12 @@ public sealed class FullDiskTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Stop_OnAFullDisk_EndsAndLosesNothing()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=16m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data"));
         Ballast ballast = new(Path.Combine(mount.Path, "ballast"), BallastBytes);
         AcceptedEntries entries = new();

@@ -2,7 +2,6 @@ using Walrus.CrashTests.Load;
 using Walrus.CrashTests.Processes;
 using Walrus.Testing.Processes;
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.CrashTests.Imports;
 

@@ -41,10 +41,10 @@ public sealed class CertificateStartTests : IDisposable
         (await broker.Errors.FindAsync(static line => line.Contains("[1419]", StringComparison.Ordinal))).ShouldContain(cause);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Tls_ForAnAccountWithoutAHome_WorksInTheBrokerAndTheCli()
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess && File.Exists("/usr/bin/setpriv"), "Needs root and setpriv.");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists("/usr/bin/setpriv"), "Needs root and setpriv.");
         WriteCertificate(2048, 1, ServerUse);
         await using ChildProcess broker = StartWithoutHome(BuiltProgram.PathOf("src/Walrus.Node", "walrus"), Flags);
         string ready = await broker.Output.FindAsync(static line => line.StartsWith("walrus ready", StringComparison.Ordinal));

@@ -8,11 +8,11 @@ namespace Walrus.CrashTests.Refusals;
 /// <summary>Data directories that cannot be used, or not alone.</summary>
 public sealed class DataDirectoryTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Start_ReadOnlyFileSystem_OneLineNamesTheDirectory()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=1m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         mount.Remount("ro");
 
         string line = await Refusal.OfAsync(new NodeSettings(Path.Combine(mount.Path, "data")));
@@ -21,11 +21,11 @@ public sealed class DataDirectoryTests
         line.ShouldContain("read-only");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Start_StoreThatBecameReadOnly_OneLineNamesTheDirectory()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=64m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(mount.Path, "data"));
         await using (NodeProcess node = await NodeProcess.StartAsync(settings))
         {
@@ -40,10 +40,10 @@ public sealed class DataDirectoryTests
         line.ShouldContain("read-only");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Start_DirectoryWithoutPermission_OneLineNamesIt()
     {
-        Skip.If(Environment.IsPrivilegedProcess, "root may write everywhere; the read-only file systems stand for it");
+        Assert.SkipWhen(Environment.IsPrivilegedProcess, "root may write everywhere; the read-only file systems stand for it");
         using TempDirectory directory = new();
         File.SetUnixFileMode(directory.Path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
 

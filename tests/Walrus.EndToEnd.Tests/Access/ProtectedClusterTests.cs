@@ -13,11 +13,11 @@ public sealed class ProtectedClusterTests
     private const string Password = "a long password";
 
     /// <summary>Cuts off each node in turn, so that one of them is the group coordinator and one the Raft leader.</summary>
-    [SkippableFact]
+    [Fact]
     public async Task KafkaTraffic_WhileANodeIsCutOffFromItsPeers_ContinuesOnEveryPartition()
     {
         using NodeNetwork? network = NodeNetwork.TryCreate(3, out string reason);
-        Skip.If(network is null, reason);
+        Assert.SkipWhen(network is null, reason);
         await using TestCluster cluster =
             await TestCluster.StartAsync(3, settings => network.Place(settings) with { AdminPassword = Password });
         await using WalrusClient admin = cluster[1].Connect();

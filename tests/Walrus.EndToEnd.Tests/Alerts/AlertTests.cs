@@ -1,7 +1,6 @@
 using Walrus.Testing;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Alerts;
 
@@ -33,26 +32,28 @@ public sealed class AlertTests(ITestOutputHelper output)
         AlertRules.Names.ShouldBe(caused.Union(AlertRules.NamesWithPromtoolCase, StringComparer.Ordinal), ignoreOrder: true);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "alerts")]
     public async Task Rules_InPromtool_AreValidAndPassTheirCases()
     {
-        Skip.IfNot(File.Exists(Prometheus.Promtool), "promtool is not installed; eng/prometheus installs it");
+        Assert.SkipUnless(File.Exists(Prometheus.Promtool), "promtool is not installed; eng/prometheus installs it");
 
         await Prometheus.RunPromtoolAsync("check", "rules", RepositoryFile.PathOf(AlertRules.RulesFile));
         await Prometheus.RunPromtoolAsync("test", "rules", RepositoryFile.PathOf(AlertRules.CasesFile));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "alerts")]
     public async Task Prometheus_BesideACluster_IsSilentInARollingRestartAndReportsEachIncident()
     {
-        Skip.IfNot(File.Exists(Prometheus.Server), "Prometheus is not installed; eng/prometheus installs it");
-        Skip.If(SlowDisk.Missing is not null, SlowDisk.Missing);
+        Assert.SkipUnless(File.Exists(Prometheus.Server), "Prometheus is not installed; eng/prometheus installs it");
+        Skip.IfMissing(SlowDisk.Missing);
         using TempMount? volume = TempMount.TryCreate("tmpfs", MonitoredCluster.VolumeSize, out string reason);
-        Skip.If(volume is null, reason);
+        Assert.SkipWhen(volume is null, reason);
         using TempMount? thirdVolume = TempMount.TryCreate("tmpfs", MonitoredCluster.VolumeSize, out reason);
-        Skip.If(thirdVolume is null, reason);
+        Assert.SkipWhen(thirdVolume is null, reason);
         using SlowDisk secondDisk = await SlowDisk.CreateAsync();
         await using MonitoredCluster cluster = new(volume, thirdVolume, secondDisk);
         await cluster.StartAsync();

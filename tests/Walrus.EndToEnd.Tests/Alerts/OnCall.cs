@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Walrus.Testing.Programs;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Alerts;
 

@@ -8,6 +8,7 @@ namespace Walrus.EndToEnd.Tests.Containers;
 
 /// <summary>Follows docs/containers.md. Compose itself parses the files.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "containers")]
 public sealed class ComposeTests
 {
     private const string App = "app";
@@ -16,7 +17,7 @@ public sealed class ComposeTests
     private static readonly string Compose = RepositoryFile.PathOf("out/kubernetes/bin/docker-compose");
     private static readonly string Manual = RepositoryFile.Read("docs/containers.md");
 
-    [SkippableFact]
+    [Fact]
     public async Task DockerRun_OfTheManual_ServesTheHost()
     {
         await using Engine engine = await CreateAsync("walrus");
@@ -35,7 +36,7 @@ public sealed class ComposeTests
         await engine.ExecAsync("walrus", "walrus-cli put logs hello && bash /opt/eng/healthcheck 8081");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(null)]
     [InlineData("a-long-password")]
     public async Task OneNode_OfTheManual_ServesTheHostAndOtherContainers(string? password)
@@ -48,7 +49,7 @@ public sealed class ComposeTests
         await CheckAsync(engine, App, "walrus:8080", "walrus:8081", password);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(null)]
     [InlineData("a-long-password")]
     public async Task Cluster_OfTheComposeFile_ServesTheHostAndOtherContainers_AndIsUnhealthyWithoutAMajority(string? password)
@@ -68,7 +69,7 @@ public sealed class ComposeTests
 
     private static async Task<Engine> CreateAsync(params string[] nodes)
     {
-        Skip.IfNot(File.Exists(Compose), ChartTests.NotInstalled);
+        Assert.SkipUnless(File.Exists(Compose), ChartTests.NotInstalled);
         Engine engine = Engine.For([Engine.Host, App, .. nodes]);
         await engine.CreateAsync(Engine.Host);
         await engine.CreateAsync(App);

@@ -5,7 +5,7 @@ namespace Walrus.EndToEnd.Tests.Containers;
 /// <summary>Runs the Debian package's systemd generator in a root of its own.</summary>
 public sealed class CredentialGeneratorTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(249, "[Service] LoadCredential= LoadCredential=walrus_ca.crt:/etc/walrus/ca.crt LoadCredential=walrus_a_b:/etc/walrus/a/b")]
     [InlineData(251, "")]
     public async Task Generator_OnlyBeforeSystemd251_ListsEachFile(int version, string expected)

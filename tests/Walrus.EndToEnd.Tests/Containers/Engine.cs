@@ -29,7 +29,7 @@ internal sealed class Engine : IAsyncDisposable
     public static Engine For(params string[] names)
     {
         NodeNetwork? network = NodeNetwork.TryCreate(names.Length, out string reason);
-        Skip.If(network is null, reason);
+        Assert.SkipWhen(network is null, reason);
         return new Engine(network, names);
     }
 

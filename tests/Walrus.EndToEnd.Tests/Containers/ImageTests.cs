@@ -10,7 +10,7 @@ public sealed class ImageTests
 {
     private const string Node = "node1";
 
-    [SkippableFact]
+    [Fact]
     public async Task Image_WithVariablesTlsNoHttpAndAnArbitraryUser_IsHealthyAndServesItsCli()
     {
         await using Engine engine = Engine.For(Node);
@@ -35,7 +35,7 @@ public sealed class ImageTests
         node.Errors.Text.ShouldNotContain("[1017]");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Image_OnADirectoryOfRoot_NamesTheUserTheOwnerAndTheFix()
     {
         await using Engine engine = Engine.For(Node);
@@ -47,7 +47,7 @@ public sealed class ImageTests
         run.Errors.ShouldMention("runs as user 1654", "/data belongs to user 0", "755", "chown -R 1654", "uid=1654");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Image_WhoseVariableAnOlderImageIgnored_DoesNotStartEmptyBesideTheStore()
     {
         await using Engine engine = Engine.For(Node);
@@ -60,7 +60,7 @@ public sealed class ImageTests
         run.Errors.ShouldMention("/data has one", "--data-dir /mounted");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task HealthCheck_OfANodeThatNoLongerWritesItsStatus_Fails()
     {
         await using Engine engine = Engine.For(Node);
@@ -73,8 +73,9 @@ public sealed class ImageTests
         check.Output.ShouldMention("no longer");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "containers")]
     public async Task Node_WhoseDnsServerIsDown_LogsTheFailedLookup()
     {
         await using Engine engine = Engine.For(Node);
@@ -90,8 +91,9 @@ public sealed class ImageTests
         line.Split("node2").Length.ShouldBe(2, "the line has the address once");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "containers")]
     public async Task FirstNode_AfterLosingItsVolume_IsReportedOnBothSides_AndRejoinsAsAdvised()
     {
         await using Engine engine = Engine.For(Node, "node2", "node3");

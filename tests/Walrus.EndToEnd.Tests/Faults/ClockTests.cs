@@ -18,11 +18,12 @@ public sealed class ClockTests : IDisposable
 
     public void Dispose() => Array.ForEach(_clocks, clock => clock.Dispose());
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Clocks_ThatStepUnderLoad_ChangeNothingThatClientsSee()
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         await using TestCluster cluster = await StartAsync();
         await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3], [2, 3, 1]], partitions: 2);
         DeliveryLedger ledger = new();
@@ -51,13 +52,14 @@ public sealed class ClockTests : IDisposable
     /// Each node in turn loses its packets to and from the others while its clock is wrong. Writers, a producer, workers of a group and a
     /// consumer of the shared cursor reach it all the time.
     /// </summary>
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Nodes_CutOffInTheirNamespacesWhileTheirClocksStep_LeaveOneHistory()
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         using NodeNetwork? network = NodeNetwork.TryCreate(3, out string reason);
-        Skip.If(network is null, reason);
+        Assert.SkipWhen(network is null, reason);
         await using TestCluster cluster = await StartAsync(network.Place);
         await using WalrusClient client = cluster[1].Connect();
         await cluster.RegisterAsync(client, "payments", 2);
@@ -108,14 +110,15 @@ public sealed class ClockTests : IDisposable
     /// Which node decides what is too old is not known here, so each clock is wrong once. Entries of another topic, which keeps them for
     /// two seconds, go meanwhile.
     /// </summary>
-    [SkippableTheory]
+    [Theory]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     [InlineData(8)]
     [InlineData(365)]
     [InlineData(-365)]
     public async Task Retention_WhileOneClockAfterAnotherIsWrong_KeepsWhatIsYoungAndGivesUpWhatIsOld(int daysAhead)
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         await using TestCluster cluster = await StartAsync();
         await using WalrusClient client = cluster[1].Connect();
         await client.ConfigureAsync(Topic, new SettingsPatch { RetentionAge = new(TimeSpan.FromDays(7)), SegmentEntries = new(5) });
@@ -143,11 +146,12 @@ public sealed class ClockTests : IDisposable
         (await client.StateAsync(Topic)).Partitions.ShouldAllBe(partition => partition.StartOffset == 0);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Entries_OfAClockThatWasAhead_HoldBackNothingThatIsTooOld()
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         await using TestCluster cluster = await StartAsync(1);
         await using WalrusClient client = cluster[1].Connect();
         await client.ConfigureAsync(Topic, new SettingsPatch { RetentionAge = new(TimeSpan.FromSeconds(2)), SegmentEntries = new(5) });
@@ -168,13 +172,14 @@ public sealed class ClockTests : IDisposable
             () => cluster.Logs);
     }
 
-    [SkippableTheory]
+    [Theory]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     [InlineData("kept", -365)]
     [InlineData("expired", 365)]
     public async Task TieredSegment_WhoseOnlyReplicaHasAWrongClock_ExpiresByItsRealAge(string affected, int daysAhead)
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         using TempDirectory bucket = new();
         await using TestCluster cluster = await StartAsync(settings => settings with { Flags = ["--tier", bucket.Path] });
         await using WalrusClient client = cluster[1].Connect();
@@ -202,11 +207,12 @@ public sealed class ClockTests : IDisposable
         async Task<long> StartOfAsync(string topic) => (await client.StateAsync(topic)).Partitions[0].StartOffset;
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task TieredCluster_OneClockIsBehind_LogsAWarning()
     {
-        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        Skip.IfMissing(WallClock.Missing);
         using TempDirectory bucket = new();
         await using TestCluster cluster = await StartAsync(settings => settings with { Flags = ["--tier", bucket.Path] });
         await using WalrusClient client = cluster[1].Connect();

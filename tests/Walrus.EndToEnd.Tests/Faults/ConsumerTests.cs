@@ -14,6 +14,7 @@ public sealed class ConsumerTests
     [InlineData(1)]
     [InlineData(3)]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Consumers_OneGetAtATimeUnderKills_GetNoEntryTwice_AndMissOnlyWhatUnknownGetsTook(int partitions)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -13,6 +13,7 @@ public sealed class DamagedCopyTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Bit_FlippedInASealedCopy_IsNeverServed_AndHealedByTheScrubber_AndTheMetricsSaySo()
     {
         await using TestCluster cluster =

@@ -18,12 +18,13 @@ public sealed class FullDiskTests
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Leader_WhoseDiskIsFull_IsRelieved_AndNoPutFails()
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=64m", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         await using TestCluster cluster = await TestCluster.StartAsync(
             3, settings => settings.NodeId == Node ? settings with { DataDirectory = Path.Combine(mount.Path, "data") } : settings);
         await using WalrusClient client = cluster[2].Connect();

@@ -17,6 +17,7 @@ public sealed class GroupTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Workers_WhileNodesDieAndOneOfThemVanishes_AcknowledgeEveryEntry_AndGetNoneAgain()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -69,6 +70,7 @@ public sealed class GroupTests
     /// </summary>
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Consumer_OfANodeThatIsCutOffFromTheOthers_GetsNothingThatIsAcknowledged()
     {
         await using PeerRoads roads = new();

@@ -5,12 +5,13 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Faults;
 
 [Trait("Run", "long")]
+[Trait("Part", "faults")]
 public sealed class HungDiskTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Node_WhoseDiskHangs_SendsNativeClientsToOtherNodesAndStillExits()
     {
-        Skip.If(SlowDisk.Missing is not null, SlowDisk.Missing);
+        Skip.IfMissing(SlowDisk.Missing);
         using SlowDisk disk = await SlowDisk.CreateAsync();
         await using TestCluster cluster =
             await TestCluster.StartAsync(3, settings => settings.NodeId == 1 ? settings with { Variables = disk.Variables } : settings);

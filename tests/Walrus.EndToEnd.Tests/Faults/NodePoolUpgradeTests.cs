@@ -16,10 +16,12 @@ public sealed class NodePoolUpgradeTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public Task ReplacingEveryDisk_OfThreeNodesUnderTraffic_KeepsEveryAcknowledgedRecord() => ReplaceEveryDiskAsync(3);
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public Task ReplacingEveryDisk_OfFiveNodesUnderTraffic_KeepsEveryAcknowledgedRecord() => ReplaceEveryDiskAsync(5);
 
     [Fact]

@@ -12,6 +12,7 @@ namespace Walrus.EndToEnd.Tests.Faults;
 /// stops. Four consecutive jobs have the same key, so a queue without key order fails at once.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "faults")]
 public sealed class OrderedWorkerTests
 {
     private const int Nodes = 3;
@@ -51,10 +52,10 @@ public sealed class OrderedWorkerTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task JavaShareConsumers_UnderFaults_KeepEachKeysOrderAndLoseNothing()
     {
-        Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
+        Skip.IfMissing(ShareProgram.Missing);
         await using TestCluster cluster = await TestCluster.StartAsync(Nodes);
         string successes = Path.Combine(cluster.Folder, "successes");
         await Task.WhenAll(ShareProgram.CompileAsync(cluster.Folder), File.WriteAllTextAsync(successes, ""));

@@ -30,6 +30,7 @@ public sealed class PartitionTests
     [InlineData(Cut.LeaderMute)]
     [InlineData(Cut.LeaderDeaf)]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public Task Leader_CutOffOneWay_AnotherTakesOver_NothingAcknowledgedIsLost(Cut cut) => CutOffAsync(cut);
 
     private static async Task CutOffAsync(Cut cut)
@@ -74,6 +75,7 @@ public sealed class PartitionTests
     /// <summary>Both still reach the third node: whatever each believes of the other, there is one log.</summary>
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task TwoNodes_CutOffFromEachOther_AreServedThroughTheThird_NothingAcknowledgedIsLost()
     {
         await using PeerRoads roads = new();
@@ -96,6 +98,7 @@ public sealed class PartitionTests
     /// <summary>Every node in turn hears nobody and is not heard, for as long as the others need to go on without it.</summary>
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Nodes_CutOffOneAfterTheOther_NothingAcknowledgedIsLost()
     {
         await using PeerRoads roads = new();
@@ -138,6 +141,7 @@ public sealed class PartitionTests
     /// </summary>
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Link_ThatIsSlow_DelaysAndLosesNothing()
     {
         await using PeerRoads roads = new();

@@ -12,6 +12,7 @@ public sealed class PausedLeaderTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Leader_PausedUntilItIsReplacedAndContinued_AcknowledgesNothingThatIsLost()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

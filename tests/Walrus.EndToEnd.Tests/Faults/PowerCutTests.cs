@@ -11,6 +11,7 @@ public sealed class PowerCutTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Cluster_KilledAsAWholeUnderLoad_HasEveryAcknowledgedEntry_AndTakesMore()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = 100 });

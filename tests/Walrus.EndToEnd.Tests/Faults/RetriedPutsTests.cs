@@ -14,6 +14,7 @@ public sealed class RetriedPutsTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Producer_WhoseLeadersAreKilled_StoresEveryEntryOnceAndInItsPlace()
     {
         await using TestCluster cluster = await StartAsync();
@@ -44,6 +45,7 @@ public sealed class RetriedPutsTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Producer_OfAClusterThatIsKilledWhole_StoresEveryEntryOnceAndInItsPlace()
     {
         await using TestCluster cluster = await StartAsync();
@@ -63,6 +65,7 @@ public sealed class RetriedPutsTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Entries_PutWithoutWaiting_KeepTheirOrderOverAKilledLeader()
     {
         await using TestCluster cluster = await StartAsync();

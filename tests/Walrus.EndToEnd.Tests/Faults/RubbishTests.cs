@@ -13,6 +13,7 @@ public sealed class RubbishTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "faults")]
     public async Task Cluster_WhosePortsForNodesGetRubbish_WorksOn_AndSaysWhoWasRefused()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -7,6 +7,7 @@ using Walrus.EndToEnd.Tests.Clusters;
 namespace Walrus.EndToEnd.Tests.Faults;
 
 [Trait("Run", "long")]
+[Trait("Part", "faults")]
 public sealed class ScheduledDeliveryTests
 {
     private const int Rounds = 4;

@@ -1,7 +1,6 @@
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -11,6 +10,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 /// kafka-restarts.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class ChangingLeadersTests(ITestOutputHelper output)
 {
     private const string Topic = "traffic";
@@ -23,7 +23,7 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
 
     public static TheoryData<string> Clients => ["Confluent.Kafka", KafkaJs];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public Task Traffic_WhileLeadersAreKilled_LosesAndRepeatsNothing(string client) => RunAsync(client, async (cluster, traffic) =>
     {
@@ -36,7 +36,7 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
         }
     });
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public Task Traffic_WhileLeadersAreDrained_LosesAndRepeatsNothing(string client) => RunAsync(client, async (cluster, traffic) =>
     {
@@ -47,7 +47,7 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
         }
     });
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public Task Traffic_InARollingRestart_KeepsItsMembers(string client) => RunAsync(client, async (cluster, traffic) =>
     {
@@ -76,7 +76,7 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
 
     private async Task RunAsync(string client, Func<TestCluster, KafkaTraffic, Task> disturb)
     {
-        Skip.If(client == KafkaJs && InstalledClients.KafkaJsMissing is not null, InstalledClients.KafkaJsMissing);
+        Skip.IfMissing(client == KafkaJs ? InstalledClients.KafkaJsMissing : null);
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = SegmentEntries });
         await using (WalrusClient admin = cluster[1].Connect())
         {

@@ -33,6 +33,7 @@ public sealed class ConfluentTests(ConfluentTests.SharedNode shared) : IClassFix
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "kafka")]
     public async Task Group_OfThreeWhoseMemberDies_ReadsEverythingAllTheSame()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -231,8 +232,8 @@ public sealed class ConfluentTests(ConfluentTests.SharedNode shared) : IClassFix
     {
         internal TestCluster Cluster { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Cluster = await StartNodeAsync();
+        public async ValueTask InitializeAsync() => Cluster = await StartNodeAsync();
 
-        public async Task DisposeAsync() => await Cluster.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
     }
 }

@@ -7,16 +7,17 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka-java")]
 public sealed class ConnectTests
 {
     private static readonly string? Libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
 
     private static string ClassPath => $"{Path.Combine(Libs!, "*")}{Path.PathSeparator}classes";
 
-    [SkippableFact]
+    [Fact]
     public async Task DistributedWorker_AfterItAndANodeAreKilled_CopiesEachRecordOnce()
     {
-        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Assert.SkipWhen(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await PrepareAsync(cluster);
         await using (ChildProcess first = StartWorker(cluster))

@@ -9,6 +9,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>Groups whose coordinators are other nodes, or become so.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class CoordinatorTests
 {
     [Fact]
@@ -57,10 +58,10 @@ public sealed class CoordinatorTests
         (await stop).ShouldBe(0);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task FindCoordinator_OnANodeWithBrokenLinks_NamesANodeThatReachesTheCoordinator()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         await using PeerRoads links = new();
         await using TestCluster cluster = await TestCluster.StartAsync(5, settings =>
         {

@@ -7,6 +7,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>A node that stops sends the members of groups away before it closes their connections.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class DepartureTests
 {
     private const string Group = "billing";

@@ -2,8 +2,8 @@ using System.Globalization;
 using Confluent.Kafka;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
+using Walrus.Testing;
 using Walrus.Testing.Processes;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -12,14 +12,15 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 /// killed and paused, and leaders move. <c>WALRUS_EXACTLY_ONCE_MINUTES</c> sets the duration.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
+[Trait("Gate", "yes")]
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
     private static readonly string? Libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
     private static readonly string[] Libraries =
         string.IsNullOrEmpty(Libs) ? ["confluent", "streamiz"] : ["confluent", "streamiz", "streams"];
 
-    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(
-        int.Parse(Environment.GetEnvironmentVariable("WALRUS_EXACTLY_ONCE_MINUTES") ?? "2", CultureInfo.InvariantCulture));
+    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(Sizes.Of("WALRUS_EXACTLY_ONCE_MINUTES", 1, full: 2));
 
     private readonly Dictionary<(string Library, int Number), ChildProcess> _instances = [];
 

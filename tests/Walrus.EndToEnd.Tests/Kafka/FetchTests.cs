@@ -11,6 +11,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 /// takes seconds.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class FetchTests
 {
     private const string Topic = "orders";

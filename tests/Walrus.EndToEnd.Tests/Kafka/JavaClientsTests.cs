@@ -2,22 +2,22 @@ using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing.Processes;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>Runs Apache Kafka's Java clients against three nodes. Programs/Traffic.java checks the records.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka-java")]
 public sealed class JavaClientsTests(ITestOutputHelper output)
 {
     /// <summary>Longer than the broker's own timeouts, so that clients receive its errors.</summary>
     private static readonly TimeSpan OutageLength = TimeSpan.FromSeconds(12);
 
-    [SkippableFact]
+    [Fact]
     public async Task ProducerConsumerAndStreams_ThroughRolloversAKillAndALostMajority_LoseNothing()
     {
         string? libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
-        Skip.If(string.IsNullOrEmpty(libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Assert.SkipWhen(string.IsNullOrEmpty(libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = 50 });
         await cluster.CreateKafkaTopicAsync("numbers", partitions: 3, replicas: 3);
         await cluster.CreateKafkaTopicAsync("prefixes", partitions: 3, replicas: 3);

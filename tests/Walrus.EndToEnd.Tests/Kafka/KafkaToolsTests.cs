@@ -9,14 +9,15 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>Runs Apache Kafka's own command-line tools against three nodes.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka-java")]
 public sealed class KafkaToolsTests
 {
     private static readonly string? Libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
 
-    [SkippableFact]
+    [Fact]
     public async Task AdminTools_OnACluster_WorkOrNameTheEquivalent()
     {
-        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Assert.SkipWhen(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.CreateKafkaTopicAsync("orders", partitions: 3, replicas: 3);
         await using WalrusClient client = cluster[1].Connect();
@@ -64,10 +65,10 @@ public sealed class KafkaToolsTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task JavaConsumer_InAGroupWithConfluentKafkaWhileNodesAreKilled_SharesEveryRecordOnce()
     {
-        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Assert.SkipWhen(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.CreateKafkaTopicAsync("orders", partitions: 4, replicas: 3);
         string servers = string.Join(',', cluster.Running.Select(cluster.ClientAddress));

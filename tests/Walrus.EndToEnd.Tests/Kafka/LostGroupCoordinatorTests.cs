@@ -9,6 +9,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class LostGroupCoordinatorTests
 {
     [Theory]

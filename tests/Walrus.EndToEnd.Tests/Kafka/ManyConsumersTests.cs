@@ -3,22 +3,22 @@ using System.Text.Json.Nodes;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>As many connections as a node takes by default.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class ManyConsumersTests(ITestOutputHelper output)
 {
     private const int Consumers = 10_000;
     private const int OtherFiles = 2_000;
     private const long RssAnonBytesMax = 600L * 1024 * 1024;
 
-    [SkippableFact]
+    [Fact]
     public async Task Node_TenThousandConnectionsThatWaitInAFetch_AnswersAllAndStaysSmall()
     {
-        Skip.If(OpenFilesMax() < Consumers + OtherFiles, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");
+        Assert.SkipWhen(OpenFilesMax() < Consumers + OtherFiles, $"the limit of open files is {OpenFilesMax()}; raise it (ulimit -n)");
         await using TestCluster cluster =
             await TestCluster.StartAsync(1, settings => settings with { Flags = ["--max-connections", $"{Consumers + 2}"] });
         await using WalrusClient client = cluster[1].Connect();

@@ -2,7 +2,6 @@ using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -11,43 +10,45 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 /// what it reads and names its version.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class OtherClientsTests(ITestOutputHelper output)
 {
     /// <summary>The one for which the system's packages are installed.</summary>
     private const string SystemPython = "/usr/bin/python3";
 
-    [SkippableFact]
+    [Fact]
     public async Task Kcat_OnATour_ReadsWhatItWrote()
     {
-        Skip.IfNot(await RunsAsync("command -v kcat"), InstalledClients.Missing("kcat"));
+        Assert.SkipUnless(await RunsAsync("command -v kcat"), InstalledClients.Missing("kcat"));
         await TourAsync("bash", "tour_kcat.sh");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task KafkaJs_OnATour_ReadsWhatItWrote()
     {
-        Skip.If(InstalledClients.KafkaJsMissing is not null, InstalledClients.KafkaJsMissing);
+        Skip.IfMissing(InstalledClients.KafkaJsMissing);
         await TourAsync("node", "tour.js");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task KafkaPython_OnATour_ReadsWhatItWrote()
     {
-        Skip.IfNot(await RunsAsync($"{SystemPython} -c 'import kafka'"), InstalledClients.Missing("kafka-python"));
+        Assert.SkipUnless(await RunsAsync($"{SystemPython} -c 'import kafka'"), InstalledClients.Missing("kafka-python"));
         await TourAsync(SystemPython, "tour_kafka_python.py");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task LibrdkafkaOfTheSystem_OnATour_ReadsWhatItWrote()
     {
-        Skip.IfNot(await RunsAsync($"{SystemPython} -c 'import confluent_kafka'"), InstalledClients.Missing("confluent-kafka for Python"));
+        Assert.SkipUnless(
+            await RunsAsync($"{SystemPython} -c 'import confluent_kafka'"), InstalledClients.Missing("confluent-kafka for Python"));
         await TourAsync(SystemPython, "tour_librdkafka.py");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task OldLibrdkafka_OnATour_ReadsWhatItWrote()
     {
-        Skip.IfNot(File.Exists(InstalledClients.OldPython), InstalledClients.Missing("librdkafka 1.9.2"));
+        Assert.SkipUnless(File.Exists(InstalledClients.OldPython), InstalledClients.Missing("librdkafka 1.9.2"));
         (await TourAsync(InstalledClients.OldPython, "tour_librdkafka.py")).ShouldStartWith("librdkafka 1.9.2");
     }
 

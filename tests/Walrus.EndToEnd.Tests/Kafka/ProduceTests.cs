@@ -12,6 +12,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 /// up, which takes seconds.
 /// </summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class ProduceTests
 {
     private const string Topic = "orders";

@@ -7,6 +7,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>A producer without idempotence pipelines its requests while segments roll over.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class RolloverOrderTests
 {
     private const string Topic = "orders";

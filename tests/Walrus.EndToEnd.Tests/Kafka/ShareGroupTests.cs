@@ -13,16 +13,17 @@ using static Walrus.EndToEnd.Tests.Kafka.ShareProgram;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka-java")]
 public sealed class ShareGroupTests
 {
     private const int RecordsPerRound = 1_000;
 
     private static readonly TimeSpan BufferedMax = TimeSpan.FromSeconds(5);
 
-    [SkippableFact]
+    [Fact]
     public async Task JavaClient_OnKafkaAndOnOneAndThreeNodes_PassesTheSameChecks()
     {
-        Skip.If(Missing is not null, Missing);
+        Skip.IfMissing(Missing);
         using TempDirectory folder = new();
         await CompileAsync(folder.Path);
         foreach (int nodes in (int[])[1, 3])
@@ -43,10 +44,10 @@ public sealed class ShareGroupTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task TwentyConsumers_WhileNodesAndConsumersAreKilled_AcceptOrDeadLetterEveryRecord()
     {
-        Skip.If(Missing is not null, Missing);
+        Skip.IfMissing(Missing);
         await using TestCluster cluster = await TestCluster.StartAsync(3, static settings => settings with { SegmentEntries = 200 });
         string servers = string.Join(',', cluster.Running.Select(cluster.ClientAddress));
         await Task.WhenAll(CompileAsync(cluster.Folder), CreateQueueAsync(cluster));

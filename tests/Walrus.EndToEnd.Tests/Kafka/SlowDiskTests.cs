@@ -5,14 +5,15 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class SlowDiskTests
 {
     private const string Topic = "orders";
 
-    [SkippableFact]
+    [Fact]
     public async Task ConsumerGroup_WithSlowFlushes_RebalancesWithOneOwnerPerPartition()
     {
-        Skip.If(SlowDisk.Missing is not null, SlowDisk.Missing);
+        Skip.IfMissing(SlowDisk.Missing);
         using SlowDisk disk = await SlowDisk.CreateAsync();
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Variables = disk.Variables });
         await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);

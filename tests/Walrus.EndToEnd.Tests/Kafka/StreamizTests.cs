@@ -8,6 +8,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class StreamizTests
 {
     private const string Changelog = "count-words-changelog";

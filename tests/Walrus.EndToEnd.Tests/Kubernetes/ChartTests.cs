@@ -3,6 +3,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kubernetes;
 
 [Trait("Run", "long")]
+[Trait("Part", "kubernetes")]
 public sealed class ChartTests
 {
     internal const string NotInstalled = "Needs the programs that eng/platforms/install installs.";
@@ -10,10 +11,10 @@ public sealed class ChartTests
 
     internal static string Chart => RepositoryFile.PathOf("charts/walrus");
 
-    [SkippableFact]
+    [Fact]
     public async Task Manifest_InTheDocs_IsTheChartWithItsDefaults()
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
         string rendered = await tools.RunAsync("helm", "template", "walrus", Chart, "--no-hooks");
@@ -21,13 +22,13 @@ public sealed class ChartTests
         RepositoryFile.Read(Manifest).ShouldEndWith(rendered + "\n", Case.Sensitive, "Run: make accept-manifest");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("replicas=3")]
     [InlineData("tls.secretName=tls")]
     [InlineData("tier.url=s3://bucket/walrus,tier.secretName=tier")]
     public async Task Pods_WithAnyVolumes_CanBeDrainedAndShowWhyTheyExited(string values)
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
         string rendered = await tools.RunAsync("helm", "template", "walrus", Chart, "--set", values);
@@ -36,12 +37,12 @@ public sealed class ChartTests
         rendered.ShouldContain("terminationMessagePolicy: FallbackToLogsOnError");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("signIn.secretName", "--console-client-secret-file", "/etc/walrus/sign-in", "client-secret")]
     [InlineData("signIn.caSecretName", "--token-ca", "/etc/walrus/token-ca", "ca.crt")]
     public async Task Secret_ForSingleSignOn_IsMountedWhereItsFlagPoints(string value, string flag, string folder, string file)
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
         string rendered = await tools.RunAsync("helm", "template", "walrus", Chart, "--set", $"{value}=own");
@@ -49,13 +50,13 @@ public sealed class ChartTests
         rendered.ShouldMention($"{flag}={folder}/{file}", $"mountPath: {folder},", "secretName: \"own\"", $"path: {file}");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("replicas=3", "http://log.shop.svc:8081", "8080 --user admin cluster status")]
     [InlineData("auth.open=true", "http://log.shop.svc:8081", "8080 cluster status")]
     [InlineData("tls.secretName=tls,auth.secretName=admin", "https://log.shop.svc:8081", "ca.crt --user admin cluster status")]
     public async Task Install_WithOrWithoutTls_PrintsTheAddressesAndAFirstCommand(string values, string registry, string command)
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
         string printed = await tools.RunAsync("helm", "install", "log", Chart, "--namespace=shop", "--dry-run=client", "--set", values);
@@ -63,10 +64,10 @@ public sealed class ChartTests
         printed.ShouldMention("NOTES:", "log.shop.svc:8080", registry, "port-forward log-0", command);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Password_OfANewRelease_IsGeneratedOnceAndOutlastsUpgradesAndAnUninstall()
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer api = new();
         await api.StartAsync();
 
@@ -82,10 +83,10 @@ public sealed class ChartTests
         async Task<string> ReadAsync() => (string)(await api.GetAsync("secret/walrus"))["data"]!["admin-password"]!;
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Upgrade_OfAReleaseWithoutAPassword_FailsUntilItIsDeclaredOpen()
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer api = new();
         await api.StartAsync();
         await api.RunAsync("helm", "install", "walrus", Chart, "--set", "auth.open=true");
@@ -98,7 +99,7 @@ public sealed class ChartTests
         (await api.TryRunAsync("kubectl", "get", "secret", "walrus")).Errors.ShouldContain("NotFound");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("replica=5", "replica")]
     [InlineData("tls.secret=walrus-tls", "secret")]
     [InlineData("zones.enabled=true", "1.35")]
@@ -109,7 +110,7 @@ public sealed class ChartTests
     [InlineData("nodeIds.2=1", "nodeIds")]
     public async Task Values_ThatCannotWork_AreRejectedByName(string values, string named)
     {
-        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
         Finished run = await tools.TryRunAsync("helm", "template", "walrus", Chart, "--kube-version", "1.33.0", "--set", values);

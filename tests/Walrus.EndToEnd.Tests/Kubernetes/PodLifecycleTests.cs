@@ -8,7 +8,8 @@ namespace Walrus.EndToEnd.Tests.Kubernetes;
 
 /// <summary>Follows docs/kubernetes.md. No container runs: <see cref="Kubelet"/> starts the pods as processes.</summary>
 [Trait("Run", "long")]
-public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
+[Trait("Part", "kubernetes")]
+public sealed class PodLifecycleTests : IAsyncDisposable
 {
     private const string Password = "a-long-password";
     private const string Cli = $"WALRUS_PASSWORD={Password} walrus-cli --user admin --ca /files/ca.crt --timeout 1m";
@@ -45,21 +46,15 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
 
     private string Files => Directory.CreateDirectory(_folder.File("files")).FullName;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_kubelet?.DisposeAsync() ?? default);
         await _api.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _network?.Dispose();
         _folder.Dispose();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Manifest_AppliedOverTheReleasedOne_ServesOnlyClientsThatLogIn()
     {
         await StartAsync();
@@ -79,7 +74,7 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
         (await RunAsync($"curl -sS {Kubelet.Service}:{port}/subjects")).ShouldContain("40101");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Release_WithAllFeatures_KeepsEveryRecordThroughRestartsAWipeAndScaling()
     {
         await StartAsync();
@@ -167,9 +162,9 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
 
     private async Task StartAsync()
     {
-        Skip.IfNot(ApiServer.IsInstalled, ChartTests.NotInstalled);
+        Assert.SkipUnless(ApiServer.IsInstalled, ChartTests.NotInstalled);
         _network = NodeNetwork.TryCreate(nodes: 10, out string reason);
-        Skip.If(_network is null, reason);
+        Assert.SkipWhen(_network is null, reason);
         _kubelet = new Kubelet(_api, _network);
         await _api.StartAsync();
     }

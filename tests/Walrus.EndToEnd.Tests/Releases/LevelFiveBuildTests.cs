@@ -7,9 +7,11 @@ using Walrus.Protocol;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 [Trait("Run", "long")]
+[Trait("Part", "releases")]
 public sealed class LevelFiveBuildTests(LevelFiveBuild older) : MixedBuildsTests(older), IClassFixture<LevelFiveBuild>
 {
     [Fact]
+    [Trait("Gate", "yes")]
     public async Task Data_WrittenByThisBuildAtLevelFive_SurvivesARollback()
     {
         await using TestCluster cluster =

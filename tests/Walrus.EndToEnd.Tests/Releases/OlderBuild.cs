@@ -8,7 +8,7 @@ namespace Walrus.EndToEnd.Tests.Releases;
 /// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_3_2219</c> may
 /// name a <c>walrus</c> that is already built.
 /// </summary>
-public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLifetime, IDisposable
+public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLifetime
 {
     private static readonly TimeSpan BuildMax = TimeSpan.FromMinutes(15);
 
@@ -23,7 +23,7 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
     public static string CommitOf(string version) => File.ReadLines(RepositoryFile.PathOf("eng/released-versions"))
         .Select(static line => line.Split(' ')).Single(fields => fields[0] == version)[1];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (Environment.GetEnvironmentVariable($"WALRUS_RELEASE_{version.Replace('.', '_')}") is { Length: > 0 } built)
         {
@@ -67,18 +67,14 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
         await BuildAsync("publish", project, output);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (Directory.Exists(_directory.File("tree")))
         {
             await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "remove", "--force", _directory.File("tree"));
         }
-    }
 
-    public void Dispose()
-    {
         _directory.Dispose();
-        GC.SuppressFinalize(this);
     }
 
     private async Task<string> CheckOutAsync(string project)

@@ -47,6 +47,7 @@ public sealed class OlderClusterTests
     [InlineData("0.1.1873")]
     [InlineData("0.2.2070")]
     [Trait("Run", "long")]
+    [Trait("Part", "releases")]
     public async Task Cluster_KilledDuringTheUpgrade_OpensWithEverythingInIt(string build)
     {
         await using TestCluster cluster = TestCluster.Prepare(

@@ -5,6 +5,7 @@ using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Releases;
 using Walrus.EndToEnd.Tests.Workers;
 using Walrus.Testing.Processes;
+using Xunit.Runner.InProc.SystemConsole;
 
 if (args is [ShopWorker.Command, var servers, var order])
 {
@@ -19,10 +20,9 @@ if (args is [RaftSnapshots.Command, var release, var frozen, var withSnapshot, v
 }
 
 // eng/release-stores runs this: has a walrus write stores and answer what later builds are asked, and keeps both.
-if (args is not [var program, var folder, var backupArchive])
+if (args is not ["freeze", var program, var folder, var backupArchive])
 {
-    await Console.Error.WriteLineAsync("usage: Walrus.EndToEnd.Tests WALRUS FOLDER BACKUP_ARCHIVE");
-    return 2;
+    return await ConsoleRunner.Run(args);
 }
 
 Directory.CreateDirectory(folder);

@@ -56,6 +56,7 @@ public sealed class ReleasedLevelFourTests
     [Theory]
     [MemberData(nameof(Reassignments))]
     [Trait("Run", "long")]
+    [Trait("Part", "releases")]
     public async Task Reassignment_PendingInARelease_CompletesWhenItsNodeReturns(string build)
     {
         string archive = Path.Combine(StoreArchive.Folder, build, ReassignmentData.Archive);

@@ -25,6 +25,7 @@ public sealed class ReleasedStoreTests
     [Theory]
     [MemberData(nameof(Builds))]
     [Trait("Run", "long")]
+    [Trait("Part", "releases")]
     public Task Cluster_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build) => CheckAsync(build, "three");
 
     private static async Task CheckAsync(string build, string name)

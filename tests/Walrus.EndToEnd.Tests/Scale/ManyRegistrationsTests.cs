@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Scale;
 

@@ -7,17 +7,18 @@ namespace Walrus.EndToEnd.Tests.Soak;
 
 /// <summary><c>make soak</c> runs this on the shipped executables. tests/README.md describes it.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "soak")]
 public sealed class SoakTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Cluster_WithEveryFeatureDuringFaults_AccountsForEveryRecord()
     {
         // Confluent's registry client accepts a private root CA only from the process's trust store.
         string trustStore = RepositoryFile.PathOf("out/soak/ca.crt");
-        Skip.If(Environment.GetEnvironmentVariable("SSL_CERT_FILE") != trustStore, "start this test with make soak");
-        Skip.If(SlowDisk.Missing is not null, SlowDisk.Missing);
+        Assert.SkipWhen(Environment.GetEnvironmentVariable("SSL_CERT_FILE") != trustStore, "start this test with make soak");
+        Skip.IfMissing(SlowDisk.Missing);
         using NodeNetwork? network = NodeNetwork.TryCreate(SoakCluster.NodesMax, out string reason);
-        Skip.If(network is null, reason);
+        Assert.SkipWhen(network is null, reason);
         using SlowDisk slowDisk = await SlowDisk.CreateAsync();
         SoakLog log = new(RepositoryFile.PathOf("out/soak"));
         await using SoakCluster cluster = new(network, slowDisk, log);

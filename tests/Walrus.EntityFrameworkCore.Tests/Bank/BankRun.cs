@@ -105,8 +105,8 @@ internal sealed class BankRun(PostgresServer postgres, WalrusCluster cluster, bo
     {
         // As the manual advises, the server ends the transactions of a paused instance.
         string database = $"{Database};Options=-c idle_in_transaction_session_timeout=2000";
-        string[] arguments = [typeof(Program).Assembly.Location, cluster.ConnectionString, database, $"{usesInbox}"];
-        return ChildProcess.Start(Environment.ProcessPath!, arguments, _home.Path);
+        string[] arguments = [typeof(Program).Assembly.Location, Program.Command, cluster.ConnectionString, database, $"{usesInbox}"];
+        return ChildProcess.Start("dotnet", arguments, _home.Path);
     }
 
     /// <summary>Waits until this many further transfers are ordered, and as many credits are booked.</summary>

@@ -2,21 +2,20 @@ using Microsoft.EntityFrameworkCore;
 using Walrus.Broker;
 using Walrus.EntityFrameworkCore.Tests.Fixtures;
 using Walrus.Testing.Processes;
-using Xunit.Abstractions;
 
 namespace Walrus.EntityFrameworkCore.Tests.Bank;
 
 public sealed class MoneyTransferTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     public async Task Transfers_DuringEachFault_TakeEffectOnceAndInOrder() => (await RunAsync(usesInbox: true, rounds: 1)).ShouldBeEmpty();
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Transfers_DuringManyFaults_TakeEffectOnceAndInOrder() =>
         (await RunAsync(usesInbox: true, rounds: 20)).ShouldBeEmpty();
 
-    [SkippableFact]
+    [Fact]
     [Trait("Run", "long")]
     public async Task Transfers_DuringEachFaultWithoutTheInbox_FailTheAudit() =>
         (await RunAsync(usesInbox: false, rounds: 1)).ShouldContain(problem => problem.Contains("repeated", StringComparison.Ordinal));

@@ -5,22 +5,30 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client;
+using Xunit.Runner.InProc.SystemConsole;
 
 namespace Walrus.EntityFrameworkCore.Tests.Bank;
 
 /// <summary>An instance of a bank. It orders transfers until its directory has <see cref="StopFile"/>, and books them.</summary>
 internal static class Program
 {
+    public const string Command = "bank";
     public const string StopFile = "stop";
     public const string StoppedLine = "No more transfers";
 
-    public static async Task Main(string[] arguments)
+    public static async Task<int> Main(string[] arguments)
     {
-        if (arguments is not [string walrus, string database, string inbox])
+        if (arguments is not [Command, string walrus, string database, string inbox])
         {
-            return;
+            return await ConsoleRunner.Run(arguments);
         }
 
+        await RunAsync(walrus, database, inbox);
+        return 0;
+    }
+
+    private static async Task RunAsync(string walrus, string database, string inbox)
+    {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddSimpleConsole(static console => console.SingleLine = true)
             .SetMinimumLevel(LogLevel.Warning)

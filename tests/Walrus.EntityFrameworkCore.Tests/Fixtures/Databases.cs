@@ -30,9 +30,9 @@ public sealed class PostgresDatabases : IDatabases, IAsyncLifetime
     private PostgresServer? _server;
     private int _count;
 
-    public static void SkipIfMissing() => Skip.If(PostgresServer.Programs is null, "PostgreSQL is not installed.");
+    public static void SkipIfMissing() => Assert.SkipWhen(PostgresServer.Programs is null, "PostgreSQL is not installed.");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (PostgresServer.Programs is not null)
         {
@@ -47,5 +47,5 @@ public sealed class PostgresDatabases : IDatabases, IAsyncLifetime
         return options => options.UseNpgsql(connection, static npgsql => npgsql.EnableRetryOnFailure());
     }
 
-    public Task DisposeAsync() => _server?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Explorer.Tests.Cluster;
 
 /// <summary>What may happen, by the names of spec/: those of the events of the metadata, otherwise of the step in the code.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Explorer.Tests.Cursors;
 
 /// <summary>What may happen around the cursor, by the names of spec/Cursor.tla.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Queues;
 using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cursors;

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cursors;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Queues;
 using Walrus.Explorer.Tests.Search;
 
 namespace Walrus.Explorer.Tests.Cursors;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Explorer.Tests.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;

@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Explorer.Tests.Machines;
 

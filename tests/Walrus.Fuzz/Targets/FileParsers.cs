@@ -3,7 +3,6 @@ using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Settings;
 using Walrus.Cli.Shell;
 using Walrus.Mirroring.Configuration;
 using Walrus.Node.Options;

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Consensus;

@@ -1,5 +1,6 @@
 using System.Buffers;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Consensus;

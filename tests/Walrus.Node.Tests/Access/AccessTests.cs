@@ -15,13 +15,13 @@ public sealed class AccessTests : IAsyncLifetime
     private NodeFixture _node = null!;
     private WalrusClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = Password });
         _admin = Connect("admin", Password);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _node.DisposeAsync();

@@ -15,7 +15,7 @@ public sealed class ClusterAccessTests : IAsyncLifetime
 
     private readonly List<NodeFixture> _nodes = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         NodeOptions options = new() { AdminPassword = "admin" };
         _nodes.Add(await NodeFixture.StartAsync(options));
@@ -34,7 +34,7 @@ public sealed class ClusterAccessTests : IAsyncLifetime
         _nodes.Add(await NodeFixture.StartAsync(options with { NodeId = new NodeId(2), Join = first }));
     }
 
-    public async Task DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
 
     [Fact]
     public async Task GroupRequests_WithAForbiddenItem_ExecuteOnlyTheOthers()

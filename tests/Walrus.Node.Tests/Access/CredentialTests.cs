@@ -14,13 +14,13 @@ public sealed class CredentialTests : IAsyncLifetime
 {
     private NodeFixture _node = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin", AllowsOpenAccess = true });
         await _node.ChangeAsync(new AccessPatch { Users = [User("app")], Grants = [new("*", "write", "topic", "*")] });
     }
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Theory]
     [InlineData("required", false)]

@@ -11,13 +11,13 @@ public sealed class GrantScopeTests : IAsyncLifetime
 {
     private NodeFixture _node = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin" });
         await _node.ChangeAsync(new() { Users = [SecuredNode.User("billing")] });
     }
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Theory]
     [InlineData("billing consume --group billing", "names no topic")]

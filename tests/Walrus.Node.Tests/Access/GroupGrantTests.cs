@@ -33,7 +33,7 @@ public sealed class GroupGrantTests : IAsyncLifetime
 
     private TokenOptions Tokens => _issuer.Options with { GroupsClaims = ["groups"], Clients = ["app"] };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _issuer = await TestIssuer.StartAsync();
         _node = await StartAsync(Tokens);
@@ -41,7 +41,7 @@ public sealed class GroupGrantTests : IAsyncLifetime
         await admin.CreateTopicAsync("orders");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _issuer.DisposeAsync();

@@ -14,7 +14,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.Node.Tests.Access;
 
 /// <summary>A user whose name both a certificate and a token can have.</summary>
-public sealed class LoginByTests : IAsyncLifetime, IDisposable
+public sealed class LoginByTests : IAsyncLifetime
 {
     private const string Deployer = "deployer";
     private const string Subject = "CN=deployer";
@@ -25,19 +25,18 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
 
     private ClientSecurity ByToken => TokenOf(Deployer);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _issuer = await TestIssuer.StartAsync();
         _node = await StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _issuer.DisposeAsync();
+        _authority.Dispose();
     }
-
-    public void Dispose() => _authority.Dispose();
 
     [Theory]
     [InlineData("certificate", "token")]

@@ -13,9 +13,9 @@ public sealed class PreLoginLimitTests : IAsyncLifetime
 
     private NodeFixture _node = null!;
 
-    public async Task InitializeAsync() => _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin" });
+    public async ValueTask InitializeAsync() => _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin" });
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
     public async Task KafkaRequest_AboveTheLimit_IsAcceptedOnlyAfterLogin()

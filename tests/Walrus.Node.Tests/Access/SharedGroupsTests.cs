@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Security;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 using Walrus.Testing;
 

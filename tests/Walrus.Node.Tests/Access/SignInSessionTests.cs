@@ -6,6 +6,8 @@ using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Node.SignIn;
 using Walrus.Testing;
 
@@ -26,7 +28,7 @@ public sealed class SignInSessionTests : IAsyncLifetime
     private string _cookie = "";
     private int _refreshes;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _issuer = await TestIssuer.StartAsync();
         _issuer.OnToken = () =>
@@ -53,7 +55,7 @@ public sealed class SignInSessionTests : IAsyncLifetime
         _cookie = signIn.Response.Headers.SetCookie.ToString().Split(';')[0];
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _ = _tokenResponse.TrySetResult((503, ""));
         _revocationResponse.SetResult();

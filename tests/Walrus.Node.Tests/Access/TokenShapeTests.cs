@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Security;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Security;
 using Walrus.Testing;
 
@@ -31,9 +32,9 @@ public sealed class TokenShapeTests : IAsyncLifetime
 
     private TokenOptions Strict => _issuer.Options with { GroupsClaims = ["groups"], Clients = ["app"], RequiredScope = "walrus" };
 
-    public async Task InitializeAsync() => _issuer = await TestIssuer.StartAsync();
+    public async ValueTask InitializeAsync() => _issuer = await TestIssuer.StartAsync();
 
-    public async Task DisposeAsync() => await _issuer.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _issuer.DisposeAsync();
 
     [Theory]
     [InlineData(Keycloak, "sub", "groups", "/Data Team,/platform/ops")]

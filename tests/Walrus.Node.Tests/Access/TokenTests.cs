@@ -17,7 +17,7 @@ public sealed class TokenTests : IAsyncLifetime
     private TestIssuer _issuer = null!;
     private NodeFixture _node = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _issuer = await TestIssuer.StartAsync();
         _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin", Tokens = _issuer.Options }, _time);
@@ -37,7 +37,7 @@ public sealed class TokenTests : IAsyncLifetime
         });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _issuer.DisposeAsync();

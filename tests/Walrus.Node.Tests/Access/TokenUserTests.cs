@@ -17,9 +17,9 @@ public sealed class TokenUserTests : IAsyncLifetime
     private TestIssuer _issuer = null!;
     private NodeFixture _node = null!;
 
-    public async Task InitializeAsync() => _issuer = await TestIssuer.StartAsync();
+    public async ValueTask InitializeAsync() => _issuer = await TestIssuer.StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         await _issuer.DisposeAsync();

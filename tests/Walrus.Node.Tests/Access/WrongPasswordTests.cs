@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Broker.Frontends.Http;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 using Walrus.Testing;
 

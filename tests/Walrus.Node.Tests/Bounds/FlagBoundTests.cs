@@ -1,6 +1,7 @@
 using System.Globalization;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Node.Options;
 using Walrus.Storage;
 

@@ -1,5 +1,6 @@
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;

@@ -1,5 +1,5 @@
 using Walrus.Broker.Node.Clustering;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

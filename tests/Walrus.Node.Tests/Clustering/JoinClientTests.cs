@@ -10,7 +10,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Clustering;
 
 /// <summary>What a node makes of what others say before it serves.</summary>
-public sealed class JoinClientTests : IAsyncLifetime
+public sealed class JoinClientTests : IAsyncDisposable
 {
     /// <summary>Only a detector of hangs.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -23,9 +23,7 @@ public sealed class JoinClientTests : IAsyncLifetime
     private readonly ManualTime _time = new();
     private readonly List<PeerNetwork> _networks = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (PeerNetwork network in _networks)
         {

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Node.Joining;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Security;
 using Walrus.Testing;

@@ -1,5 +1,4 @@
 using Walrus.Broker.Node.Clustering;
-using Walrus.Cluster;
 using Walrus.Cluster.Tests;
 using Walrus.Cluster.Tests.Sealing;
 

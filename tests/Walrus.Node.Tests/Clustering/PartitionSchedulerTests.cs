@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 using Walrus.Testing;
@@ -40,9 +40,9 @@ public sealed class PartitionSchedulerTests
             Append = (topic, _, _) =>
             {
                 appends.Add(topic.Name);
-                return Task.FromResult<Result<AppendedBatch>>(new AppendedBatch(Offset.Zero, 1));
+                return Task.FromResult(new Attempt<AppendedBatch>(new(Offset.Zero, 1)));
             },
-            DeleteRecords = static _ => default,
+            DeleteRecords = static _ => Task.CompletedTask,
             IsDeletionPaused = static () => false,
         };
         PartitionScheduler scheduler = new(context, view.Topic.PartitionId(0), view.Topic.Partitions[0].Last.LeaderEpoch);

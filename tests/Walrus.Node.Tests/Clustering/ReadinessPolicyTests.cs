@@ -1,5 +1,5 @@
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Node.Tests.Clustering;

@@ -1,5 +1,5 @@
 using Walrus.Broker.Node.Clustering;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Clustering;

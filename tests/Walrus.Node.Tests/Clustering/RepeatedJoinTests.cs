@@ -2,6 +2,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Node.Identity;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Storage;
 using Walrus.Testing;

@@ -1,6 +1,7 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Identity;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Security;
 

@@ -1,5 +1,7 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Clustering;

@@ -1,5 +1,5 @@
 using Walrus.Broker.Frontends.Kafka.Librdkafka;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Node.Tests.Commands;
 

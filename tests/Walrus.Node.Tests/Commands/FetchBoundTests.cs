@@ -2,12 +2,10 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;

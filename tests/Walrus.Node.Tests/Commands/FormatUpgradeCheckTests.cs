@@ -1,5 +1,5 @@
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Node.Tests.Commands;
 

@@ -1,5 +1,5 @@
 using Walrus.Broker.Frontends.Kafka.Records;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Node.Tests.Commands;

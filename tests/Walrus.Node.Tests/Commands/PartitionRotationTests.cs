@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Node.Tests.Commands;
 

@@ -7,6 +7,7 @@ using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Node.Options;
 using Walrus.Protocol;
 

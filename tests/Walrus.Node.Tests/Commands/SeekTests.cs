@@ -5,6 +5,7 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Testing;
 

@@ -5,6 +5,8 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;

@@ -3,6 +3,7 @@ using System.Text;
 using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Testing;
 

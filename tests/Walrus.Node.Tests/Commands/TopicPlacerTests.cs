@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Node.Tests.Clustering;
 using Walrus.Testing;
 

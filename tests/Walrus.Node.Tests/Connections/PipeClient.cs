@@ -7,7 +7,8 @@ using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Frontends.Native.Connections;
 using Walrus.Broker.Security;
 using Walrus.Broker.Telemetry;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Connections;

@@ -1,5 +1,5 @@
 using Walrus.Broker.Frontends.Kafka.Fetching;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests;
 using Walrus.Kafka;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using static Walrus.Cluster.Tests.Scene;
 using static Walrus.Node.Tests.Fetching.FetchRig;

@@ -1,5 +1,6 @@
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using static Walrus.Cluster.Tests.Scene;
 using static Walrus.Node.Tests.Fetching.FetchRig;

@@ -1,5 +1,6 @@
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Node.Tests.Fetching;

@@ -2,6 +2,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Kafka.Librdkafka;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests;
 using Walrus.Kafka;
 using static Walrus.Cluster.Tests.Scene;

@@ -241,12 +241,12 @@ public sealed class LifecycleTests
     }
 
     /// <summary>What is written there would be found by nobody: the node takes no more, says why, and ends as a failure.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task DataFolder_DeletedOrReplacedUnderARunningNode_IsNotReadyWithThePathAndEndsAsAFailure(bool isReplaced)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "only Linux tells where an open file is");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux tells where an open file is");
         await using NodeFixture node = await NodeFixture.StartAsync();
         using RawConnection client = await node.ConnectAsync();
         (await client.AskAsync("PUT logs before")).ShouldBe("OK");

@@ -1,6 +1,7 @@
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Storage;

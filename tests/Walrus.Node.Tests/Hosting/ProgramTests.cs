@@ -6,6 +6,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Node.Tests.Hosting;
 
@@ -243,11 +244,8 @@ public sealed class ProgramTests
             "--journal-files", "2",
         ];
 
-    private static async Task SendAsync(string signal, int process)
-    {
-        using Process kill = Process.Start("kill", [$"-{signal}", process.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync().Soon();
-    }
+    private static Task<ProcessExitStatus> SendAsync(string signal, int process) =>
+        Process.RunAsync("kill", [$"-{signal}", $"{process}"]).Soon();
 
     private static Process Start(params string[] args) => Start("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. args]);
 
@@ -264,7 +262,7 @@ public sealed class ProgramTests
         // Of some other program; must not move our listeners.
         start.Environment["ASPNETCORE_URLS"] = "http://127.0.0.1:1";
         start.Environment["DOTNET_URLS"] = "http://127.0.0.1:1";
-        return Process.Start(start)!;
+        return Process.Start(start.EndingWithParent())!;
     }
 
     private static async Task<(int Code, string Output, string Error)> RunToEndAsync(params string[] args)

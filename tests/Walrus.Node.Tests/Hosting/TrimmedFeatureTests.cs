@@ -9,6 +9,7 @@ using Walrus.Testing.Processes;
 namespace Walrus.Node.Tests.Hosting;
 
 /// <summary>Features that other tests run in process, but whose libraries can break when Native AOT trims the executable.</summary>
+[Trait("Native", "yes")]
 public sealed class TrimmedFeatureTests : IDisposable
 {
     private readonly TempDirectory _directory = new();

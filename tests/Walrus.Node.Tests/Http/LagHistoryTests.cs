@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using GroupKey = Walrus.Broker.Frontends.Http.Monitoring.GroupKey;
 
 namespace Walrus.Node.Tests.Http;
@@ -15,7 +16,7 @@ public sealed class LagHistoryTests : IAsyncLifetime
     private ClusterMetadata _state = null!;
     private TopicId _topic;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeFixture.StartAsync();
         using RawConnection client = await _node.ConnectAsync();
@@ -24,7 +25,7 @@ public sealed class LagHistoryTests : IAsyncLifetime
         _topic = _state.FindTopic(new TopicName("orders"))!.Id;
     }
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
     public void Sample_OfAGroup_CountsWhatIsNotDoneWith()

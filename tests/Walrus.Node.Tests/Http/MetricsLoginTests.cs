@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Frontends.Http;
 using Walrus.Broker.Security;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 
 namespace Walrus.Node.Tests.Http;

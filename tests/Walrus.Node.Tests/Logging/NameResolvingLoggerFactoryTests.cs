@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Node.Tests.Logging;
 

@@ -12,14 +12,15 @@ namespace Walrus.Node.Tests.Metrics;
 
 /// <summary>The program with OpenTelemetry's variables, against a receiver of the test's own.</summary>
 [UnsupportedOSPlatform("windows", "Stops the node with SIGTERM.")]
-public sealed class OtlpTests : IAsyncLifetime, IDisposable
+[Trait("Native", "yes")]
+public sealed class OtlpTests : IAsyncLifetime
 {
     private readonly TempDirectory _directory = new();
     private readonly Channel<byte[]> _exports = Channel.CreateUnbounded<byte[]>();
     private WebApplication _receiver = null!;
     private int _status = StatusCodes.Status200OK;
 
-    public Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
@@ -32,12 +33,14 @@ public sealed class OtlpTests : IAsyncLifetime, IDisposable
             await _exports.Writer.WriteAsync(body.ToArray());
             context.Response.StatusCode = _status;
         });
-        return _receiver.StartAsync();
+        await _receiver.StartAsync();
     }
 
-    public async Task DisposeAsync() => await _receiver.DisposeAsync();
-
-    public void Dispose() => _directory.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _receiver.DisposeAsync();
+        _directory.Dispose();
+    }
 
     [Theory]
     [InlineData("", "", "walrus", "7")]

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Node.Options;
 using Walrus.Peers;
 using Walrus.Storage;

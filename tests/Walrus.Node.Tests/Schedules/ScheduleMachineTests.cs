@@ -1,10 +1,10 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
-using Checkpoint = Walrus.Broker.Node.Schedules.Checkpoint;
+using Checkpoint = Walrus.Cluster.Schedules.Checkpoint;
 
 namespace Walrus.Node.Tests.Schedules;
 

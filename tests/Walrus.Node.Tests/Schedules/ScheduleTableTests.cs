@@ -1,6 +1,6 @@
 using System.Text;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Node.Transactions;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka.Transactions;
 using Walrus.Testing;
 

@@ -13,13 +13,13 @@ public sealed class AllocationTests
 {
     private const int Batch = 50;
 
-    [SkippableFact]
+    [Fact]
     public async Task Message_FromCallToHandler_AllocatesNothingInSteadyState()
     {
-        Skip.If(
+        Assert.SkipWhen(
             typeof(PeerNetwork).Assembly.GetCustomAttribute<DebuggableAttribute>()?.IsJITOptimizerDisabled ?? false,
             "Without optimisation every asynchronous method allocates its state.");
-        Skip.If(
+        Assert.SkipWhen(
             Environment.ProcessorCount == 1,
             "With one processor each message wakes its reader by itself, and the pool's queue takes an object for that.");
         MemoryNetwork memory = new();

@@ -3,7 +3,7 @@ using static Walrus.Peers.Tests.Handlers;
 namespace Walrus.Peers.Tests.Links;
 
 /// <summary>Nodes without an id, which ask before they belong to the cluster.</summary>
-public sealed class GuestTests : IAsyncLifetime
+public sealed class GuestTests : IAsyncDisposable
 {
     private static readonly PeerOptions Options =
         new() { Identity = new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), new PeerAddress("10.0.0.9", 9)) };
@@ -28,9 +28,7 @@ public sealed class GuestTests : IAsyncLifetime
         _closed.Network.Start();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _open.DisposeAsync();
         await _closed.DisposeAsync();

@@ -10,14 +10,14 @@ public sealed class MessageTests : IAsyncLifetime
     private TestNode _a = null!;
     private TestNode _b = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _a = TestNode.OnSockets(TestNode.Options(1));
         _b = TestNode.OnSockets(TestNode.Options(2));
         _a.Network.Start();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _a.DisposeAsync();
         await _b.DisposeAsync();

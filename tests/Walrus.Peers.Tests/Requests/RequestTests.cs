@@ -4,7 +4,7 @@ using static Walrus.Peers.Tests.Handlers;
 namespace Walrus.Peers.Tests.Requests;
 
 /// <summary>Every end that a request can have, in memory, on a clock that the test moves.</summary>
-public sealed class RequestTests : IAsyncLifetime
+public sealed class RequestTests : IAsyncDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -21,9 +21,7 @@ public sealed class RequestTests : IAsyncLifetime
         _a.Network.Start();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _a.DisposeAsync();
         await _b.DisposeAsync();

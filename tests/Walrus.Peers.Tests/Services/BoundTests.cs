@@ -7,7 +7,7 @@ using static Walrus.Peers.Tests.Handlers;
 namespace Walrus.Peers.Tests.Services;
 
 /// <summary>What one peer can make a node hold, and whom it can hold up.</summary>
-public sealed class BoundTests : IAsyncLifetime
+public sealed class BoundTests : IAsyncDisposable
 {
     private readonly TaskCompletionSource _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly MemoryNetwork _memory = new();
@@ -30,9 +30,7 @@ public sealed class BoundTests : IAsyncLifetime
         _b.Network.Start();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _gate.TrySetResult();
         await _a.DisposeAsync();

@@ -4,19 +4,19 @@ using static Walrus.Peers.Tests.Handlers;
 namespace Walrus.Peers.Tests.Services;
 
 /// <summary>What a broken or hostile peer may send, over sockets: it is disconnected and counted, and the node goes on.</summary>
-public sealed class RubbishTests : IAsyncLifetime, IDisposable
+public sealed class RubbishTests : IAsyncLifetime
 {
     private TestNode _node = null!;
     private readonly Counters _counters = new(new NodeId(77));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = TestNode.OnSockets(TestNode.Options(77) with { FrameBytesMax = 100_000 });
         _node.Services.OnMessage(Normal, Kind, _node.Recorder).OnRequest(Normal, SecondKind, Echo);
         _node.Network.Start();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         // Whatever a test sent, the node still serves the next one.
         using (RawPeer peer = await RawPeer.WelcomedAsync(_node))
@@ -27,9 +27,8 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
 
         await _node.DisposeAsync();
         await _node.EmptyAsync();
+        _counters.Dispose();
     }
-
-    public void Dispose() => _counters.Dispose();
 
     [Theory]
     [InlineData("bad_magic")]

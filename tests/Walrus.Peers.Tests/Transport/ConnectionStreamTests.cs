@@ -5,16 +5,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Walrus.Peers.Tests.Transport;
 
-public sealed class ConnectionStreamTests : IAsyncLifetime
+public sealed class ConnectionStreamTests : IAsyncDisposable
 {
     private static readonly bool HasPoller = OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture == Architecture.X64;
 
     private readonly List<IAsyncDisposable> _opened = [];
     private readonly SocketListener _listener = Listen();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => Task.WhenAll(_opened.Append(_listener).Select(static one => one.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_opened.Append(_listener).Select(static one => one.DisposeAsync().AsTask()));
 
     /// <summary>The next message follows only after this one is read, so a read that waits for too many bytes hangs.</summary>
     [Theory]

@@ -10,7 +10,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
     private ConnectionContext _connection = null!;
     private Socket _other = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
@@ -18,7 +18,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
         _other = await listener.AcceptAsync().Soon();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _other.Dispose();
         await _connection.DisposeAsync();

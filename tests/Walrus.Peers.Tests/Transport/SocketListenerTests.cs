@@ -5,16 +5,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Walrus.Peers.Tests.Transport;
 
 /// <summary>Accepted connections, which use <see cref="SocketPoller"/> where it is available.</summary>
-public sealed class SocketListenerTests : IAsyncLifetime
+public sealed class SocketListenerTests : IAsyncDisposable
 {
     private const int MoreThanSocketBuffers = 32 * 1024 * 1024;
 
     private readonly List<IAsyncDisposable> _opened = [];
     private readonly SocketListener _listener = Listen();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => Task.WhenAll(_opened.Append(_listener).Select(static one => one.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_opened.Append(_listener).Select(static one => one.DisposeAsync().AsTask()));
 
     [Fact]
     public async Task Stream_AfterTheListenerHasClosed_EchoesEveryByteAndSeesTheEnd()

@@ -11,6 +11,7 @@ public sealed class ClusterMistakeTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "injected-bugs")]
     public async Task Mistakes_AllOfThem_AreFound()
     {
         string[] found = await Task.WhenAll(

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Walrus.Simulation.Cluster;
 using Walrus.Testing;
 
@@ -7,10 +6,7 @@ namespace Walrus.Simulation.Tests.Cluster;
 /// <summary>The whole cluster, by the seed.</summary>
 public sealed class ClusterSeedTests
 {
-    /// <summary>The number of seeds in one run. <c>make test-all</c> sets <c>WALRUS_SIMULATION_SEEDS</c> to 5,000.</summary>
-    private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text
-        ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture)
-        : 40;
+    private static readonly int SeedCount = Sizes.Of("WALRUS_SIMULATION_SEEDS", 40, full: 5_000);
 
     /// <summary>First seeds and counts. A test has at most 500, because one that takes ten minutes counts as hung.</summary>
     public static TheoryData<int, int> Stretches()
@@ -134,6 +130,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_400_872)] // The check expected a record to return although its accept had an unknown outcome.
     [InlineData(200_402_443)] // A reassigned partition returned to a node with a slow disk, and failed over again.
     [Trait("Run", "long")]
+    [Trait("Gate", "yes")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");
 

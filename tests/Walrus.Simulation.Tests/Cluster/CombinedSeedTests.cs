@@ -1,5 +1,4 @@
 using Walrus.Simulation.Cluster;
-using Xunit.Abstractions;
 
 namespace Walrus.Simulation.Tests.Cluster;
 
@@ -9,6 +8,7 @@ public sealed class CombinedSeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Gate", "yes")]
     public async Task FixedSeeds_WithEveryPairOfFeatures_HoldAllInvariants()
     {
         FleetReport report =

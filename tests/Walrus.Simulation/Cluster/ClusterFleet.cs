@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -166,6 +167,6 @@ internal sealed class ClusterFleet(string program)
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
         start.Environment["DOTNET_TieredPGO"] = isLong ? "1" : "0";
         start.Environment["DOTNET_GCgen0size"] = "0x1000000";
-        return Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
+        return Process.Start(start.EndingWithParent()) ?? throw new InvalidOperationException($"{program} did not start.");
     }
 }

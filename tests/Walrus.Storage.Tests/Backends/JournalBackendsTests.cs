@@ -61,14 +61,14 @@ public class JournalBackendsTests
     public void IsNetwork_TemporaryFolder_IsNot() => Volumes.IsNetwork(Path.GetTempPath()).ShouldBeFalse();
 
     /// <summary>sysfs answers ENODEV to mmap, and its files have 4096 bytes: nothing is written to it here.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData(JournalBackend.Mapped)]
     [InlineData(JournalBackend.MappedReads)]
     [InlineData(JournalBackend.IoUring)]
     internal void Open_FileSystemWithoutMappings_IsReadByPosition(JournalBackend backend)
     {
         const string Unmappable = "/sys/kernel/mm/transparent_hugepage/enabled";
-        Skip.IfNot(
+        Assert.SkipUnless(
             OperatingSystem.IsLinux() && File.Exists(Unmappable) && Environment.IsPrivilegedProcess, "needs a writable file in sysfs");
         OsFileSystem files = new(backend);
 

@@ -83,7 +83,7 @@ public sealed class IoUringJournalFileTests : OsJournalFileSuite
 {
     private protected override IFileSystem Files { get; } = new OsFileSystem(JournalBackend.IoUring);
 
-    [SkippableFact]
+    [Fact]
     [System.Runtime.Versioning.SupportedOSPlatform("linux")]
     public void Open_IoUringBackend_HasARing()
     {
@@ -160,10 +160,10 @@ public sealed class RefusedUringTests : OsJournalFileSuite
 {
     private protected override IFileSystem Files { get; } = new OsFileSystem(new JournalBackendInUse(JournalBackend.IoUring), Refuse);
 
-    [SkippableFact]
+    [Fact]
     public void Open_KernelRefuses_TakesTheNextBestAndSaysWhy()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         using IJournalFile journal = Create();
 
         journal.ShouldBeOfType<MappedJournalFile>();

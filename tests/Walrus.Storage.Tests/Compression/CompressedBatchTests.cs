@@ -13,7 +13,7 @@ public sealed class CompressedBatchTests : IDisposable
 
     public void Dispose() => _codecs.Dispose();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("gzip")]
     [InlineData("snappy")]
     [InlineData("lz4")]
@@ -28,13 +28,13 @@ public sealed class CompressedBatchTests : IDisposable
         BatchCheck.VerifyEntries(golden).ShouldBe(BatchFault.Compressed);
         BatchHeader.TryRead(golden, out BatchHeader header).ShouldBeTrue();
         header.Compression.ToString().ShouldBe(name, StringCompareShould.IgnoreCase);
-        Skip.If(_codecs.Find(header.Compression) is null, $"{name} is not installed here");
+        Assert.SkipWhen(_codecs.Find(header.Compression) is null, $"{name} is not installed here");
         Decompress(golden, out byte[] plain).ShouldBe(DecompressFault.None);
         plain.ShouldBe(GoldenFile.Load("kafka-batch.hex"));
         new BatchDecompressor(_codecs).ClaimedBytes(golden, header).ShouldBe(Math.Max(plain.Length, golden.Length));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(nameof(CompressionCode.Gzip))]
     [InlineData(nameof(CompressionCode.Lz4))]
     [InlineData(nameof(CompressionCode.Zstd))]
@@ -200,7 +200,7 @@ public sealed class CompressedBatchTests : IDisposable
     private ICodec Find(string name)
     {
         ICodec? codec = _codecs.Find(Enum.Parse<CompressionCode>(name));
-        Skip.If(codec is null, $"{name} is not installed here");
+        Assert.SkipWhen(codec is null, $"{name} is not installed here");
         return codec;
     }
 }

@@ -13,7 +13,7 @@ public sealed class CompressedStoreTests
     private const int Entries = 3000;
     private const int Length = 300;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("none")]
     [InlineData("gzip")]
     [InlineData("brotli:4")]
@@ -116,7 +116,7 @@ public sealed class CompressedStoreTests
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("gzip")]
     [InlineData("auto")]
     public async Task InspectAndRepair_CompressedPacks_FindThemWholeAndTakeThemOver(string compression)

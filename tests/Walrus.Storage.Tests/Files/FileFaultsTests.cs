@@ -114,11 +114,11 @@ public class FileFaultsTests
     }
 
     /// <summary>The constants that only Linux has, against the kernel's own answer.</summary>
-    [SkippableFact]
+    [Fact]
     [UnsupportedOSPlatform("windows")]
     public void Classify_RealErrno_MatchesThePlatform()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Needs Unix.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs Unix.");
         int descriptor = LibC.Open("/nowhere/at/all", LibC.OpenReadOnly);
 
         descriptor.ShouldBe(-1);

@@ -13,7 +13,7 @@ public class OsFaultTests
 
     private readonly OsFileSystem _files = new(JournalBackend.Mapped);
 
-    [SkippableFact]
+    [Fact]
     public void Allocate_MoreThanTheVolumeHas_IsDiskFullAndWorksOnceThereIsRoom()
     {
         using TempMount mount = Mount("tmpfs", "size=1m");
@@ -30,7 +30,7 @@ public class OsFaultTests
         journal.Flush();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Write_VolumeFull_IsDiskFull()
     {
         using TempMount mount = Mount("tmpfs", "size=64k");
@@ -46,7 +46,7 @@ public class OsFaultTests
     }
 
     /// <summary>The failure comes with the next call that waits, and stays for those after it.</summary>
-    [SkippableFact]
+    [Fact]
     public void StartWrite_VolumeFull_IsDiskFullAtTheNextCallAndEveryLaterOne()
     {
         using TempMount mount = Mount("tmpfs", "size=64k");
@@ -62,7 +62,7 @@ public class OsFaultTests
     }
 
     /// <summary>ramfs knows neither direct writes nor holes.</summary>
-    [SkippableFact]
+    [Fact]
     public void OutputFile_FileSystemWithoutDirectWrites_GoesThroughThePageCache()
     {
         using TempMount mount = Mount("ramfs", "mode=700");
@@ -81,7 +81,7 @@ public class OsFaultTests
         read.ShouldAllBe(b => b == 3);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Open_NoInodeLeft_IsDiskFull()
     {
         using TempMount mount = Mount("tmpfs", "nr_inodes=3");
@@ -95,7 +95,7 @@ public class OsFaultTests
         });
     }
 
-    [SkippableFact]
+    [Fact]
     public void FreeBytes_OfASmallMount_IsTheMountsNotItsParents()
     {
         using TempMount mount = Mount("tmpfs", "size=1m");
@@ -104,7 +104,7 @@ public class OsFaultTests
         _files.FreeBytes(Path.Combine(mount.Path, "deeper")).ShouldBeInRange(1, Mebibyte);
     }
 
-    [SkippableFact]
+    [Fact]
     public void EveryChange_ReadOnlyMount_SaysSo()
     {
         using TempMount mount = Mount("tmpfs", "size=1m");
@@ -131,7 +131,7 @@ public class OsFaultTests
     }
 
     /// <summary>ramfs has no fallocate: the fallback must still fill the file.</summary>
-    [SkippableFact]
+    [Fact]
     public void Allocate_FileSystemWithoutFallocate_WritesTheZeros()
     {
         using TempMount mount = Mount("ramfs", "mode=700");
@@ -141,11 +141,11 @@ public class OsFaultTests
         file.Length.ShouldBe(Mebibyte + 1);
     }
 
-    [SkippableFact]
+    [Fact]
     [UnsupportedOSPlatform("windows")]
     public void EveryChange_NotPermitted_SaysPermissionDenied()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Needs Unix.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs Unix.");
         using TempDirectory directory = new();
         string path = directory.File("a");
         File.WriteAllBytes(path, [1]);
@@ -169,20 +169,20 @@ public class OsFaultTests
     }
 
     /// <summary>man 4 full: writing to it always says that there is no room.</summary>
-    [SkippableFact]
+    [Fact]
     public void Write_ToDevFull_IsDiskFull()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs /dev/full.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /dev/full.");
         using IFile file = _files.Open("/dev/full", FileOpening.Existing);
 
         Should.Throw<DiskFullException>(() => file.Write(0, new byte[100])).Path.ShouldBe("/dev/full");
     }
 
     /// <summary>A device that cannot be flushed answers EINVAL (man 2 fdatasync); .NET's own flush would take that for success.</summary>
-    [SkippableFact]
+    [Fact]
     public void Flush_OfWhatCannotBeFlushed_IsAFlushFailure()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         using IFile file = _files.Open("/dev/null", FileOpening.Existing);
 
         Should.Throw<FlushFailedException>(file.Flush).Path.ShouldBe("/dev/null");
@@ -191,7 +191,7 @@ public class OsFaultTests
     private static TempMount Mount(string type, string options)
     {
         TempMount? mount = TempMount.TryCreate(type, options, out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         return mount!;
     }
 
@@ -206,7 +206,7 @@ public class OsFaultTests
             _paths = paths;
             if (Environment.IsPrivilegedProcess)
             {
-                Skip.IfNot(Chattr("+i"), "chattr +i is not possible here");
+                Assert.SkipUnless(Chattr("+i"), "chattr +i is not possible here");
             }
             else
             {
@@ -231,10 +231,7 @@ public class OsFaultTests
         {
             try
             {
-                using Process process = Process.Start(
-                    new ProcessStartInfo("chattr", [flag, .. _paths]) { UseShellExecute = false, RedirectStandardError = true })!;
-                process.WaitForExit();
-                return process.ExitCode == 0;
+                return Process.RunAndCaptureText("chattr", [flag, .. _paths]).ExitStatus.ExitCode == 0;
             }
             catch (System.ComponentModel.Win32Exception)
             {

@@ -41,12 +41,12 @@ public sealed class OsFileSystemTests : FileSystemSuite
     }
 
     /// <summary>If this fails, packs fill the page cache again and everything is slower, but nothing else tells.</summary>
-    [SkippableFact]
+    [Fact]
     public void StartWrite_WholeBlocks_GoPastThePageCache()
     {
         using AlignedBuffer buffer = new(PackOutput.WriteBytes);
         using DirectWrites? direct = Direct(buffer);
-        Skip.If(direct is null, "this file system has no direct writes");
+        Assert.SkipWhen(direct is null, "this file system has no direct writes");
 
         direct.Write(0, buffer, buffer.Span.Length).ShouldBe(buffer.Span.Length);
         direct.Write(PackOutput.WriteBytes, buffer, AlignedBuffer.DirectIoBlockBytes + 1).ShouldBe(AlignedBuffer.DirectIoBlockBytes);
@@ -64,10 +64,10 @@ public sealed class OsFileSystemTests : FileSystemSuite
     [Fact]
     public void DirectWrites_NoSuchFile_AreNotThere() => DirectWrites.TryOpen(At("missing")).ShouldBeNull();
 
-    [SkippableFact]
+    [Fact]
     public void PunchHole_OnThisFileSystem_Works()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         using IFile file = Files.Open(At("a"), FileOpening.New);
         file.Allocate(64 * 1024);
 
@@ -75,13 +75,13 @@ public sealed class OsFileSystemTests : FileSystemSuite
     }
 
     /// <summary>The mount of the directory counts, not the root's.</summary>
-    [SkippableFact]
+    [Fact]
     [SupportedOSPlatform("linux")]
     public void FreeBytes_OfAnotherMount_IsThatMountsOwn()
     {
-        Skip.IfNot(Directory.Exists("/dev/shm"), "no tmpfs at /dev/shm");
+        Assert.SkipUnless(Directory.Exists("/dev/shm"), "no tmpfs at /dev/shm");
         long shm = new DriveInfo("/dev/shm").TotalSize;
-        Skip.If(Files.FreeBytes(Root) <= shm, "the temporary folder has no more room than /dev/shm: a mistake would not show");
+        Assert.SkipWhen(Files.FreeBytes(Root) <= shm, "the temporary folder has no more room than /dev/shm: a mistake would not show");
 
         Files.FreeBytes("/dev/shm").ShouldBeLessThanOrEqualTo(shm);
     }

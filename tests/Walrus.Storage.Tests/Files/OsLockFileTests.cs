@@ -13,7 +13,7 @@ public sealed class OsLockFileTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [SkippableFact]
+    [Fact]
     public void Take_HeldByAnotherProcess_NamesItAndSucceedsOnceItIsKilled()
     {
         SkipWithoutFlock();
@@ -28,12 +28,12 @@ public sealed class OsLockFileTests : IDisposable
         OsLockFile.Take(Path).Dispose();
     }
 
-    [SkippableFact]
+    [Fact]
     [UnsupportedOSPlatform("windows")]
     public void Take_HeldByAnotherUser_IsInUse()
     {
         SkipWithoutFlock();
-        Skip.IfNot(Environment.IsPrivilegedProcess && File.Exists("/usr/bin/setpriv"), "needs root and setpriv");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists("/usr/bin/setpriv"), "needs root and setpriv");
         File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_111_111);
         File.WriteAllText(Path, string.Empty);
         File.SetUnixFileMode(Path, (UnixFileMode)0b110_110_110);
@@ -42,7 +42,7 @@ public sealed class OsLockFileTests : IDisposable
         Should.Throw<DirectoryInUseException>(() => OsLockFile.Take(Path)).HolderProcessId.ShouldBe(holder.Id);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Take_Held_KeepsAnotherProcessOutUntilDisposed()
     {
         SkipWithoutFlock();
@@ -78,7 +78,7 @@ public sealed class OsLockFileTests : IDisposable
         Array.ForEach(results, taken => taken?.Dispose());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Take_HeldWithoutAProcessId_SaysAnotherProcess()
     {
         SkipWithoutFlock();
@@ -102,7 +102,7 @@ public sealed class OsLockFileTests : IDisposable
     }
 
     private static void SkipWithoutFlock() =>
-        Skip.IfNot(OperatingSystem.IsLinux() && File.Exists("/usr/bin/flock"), "needs util-linux flock");
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/flock"), "needs util-linux flock");
 
     /// <summary>By a shell: .NET's own writes ask for a lock.</summary>
     private void Overwrite(string content)
@@ -116,10 +116,5 @@ public sealed class OsLockFileTests : IDisposable
     }
 
     /// <summary>1 when the lock is held by someone.</summary>
-    private int TryFromAnotherProcess()
-    {
-        using Process process = Process.Start("flock", ["-x", "-n", Path, "true"]);
-        process.WaitForExit();
-        return process.ExitCode;
-    }
+    private int TryFromAnotherProcess() => Process.Run("flock", ["-x", "-n", Path, "true"]).ExitCode;
 }

@@ -29,7 +29,7 @@ public sealed class SpaceReclaimerTests : IDisposable
         _directory.Dispose();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Delete_OfALargeFile_RemovesTheNameAndThenFreesItInSteps()
     {
         Reclaimer().Delete(_path, 3 * Step);
@@ -57,7 +57,7 @@ public sealed class SpaceReclaimerTests : IDisposable
         crashed.Select(static survivor => survivor.List("/packs").Count).ShouldBe([0, 0, 0]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Delete_WhenSpaceBecomesUrgent_FreesTheRestAtOnce()
     {
         Reclaimer(urgentAfterSteps: 1).Delete(_path, Length);
@@ -66,12 +66,11 @@ public sealed class SpaceReclaimerTests : IDisposable
         FreedBytes().ShouldBe(Length);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Delete_OfAFileWithAHardLink_KeepsTheData()
     {
         SpaceReclaimer reclaimer = Reclaimer();
-        using Process link = Process.Start("ln", [_path, _directory.File("copy")]);
-        await link.WaitForExitAsync();
+        await Process.RunAsync("ln", [_path, _directory.File("copy")]);
 
         reclaimer.Delete(_path, Length);
 
@@ -79,7 +78,7 @@ public sealed class SpaceReclaimerTests : IDisposable
         FreedBytes().ShouldBe(0);
     }
 
-    [SkippableFact]
+    [Fact]
     public void PunchHole_WithUnalignedRanges_FreesExactlyThoseAndCountsThemTogether()
     {
         SpaceReclaimer reclaimer = Reclaimer();
@@ -94,7 +93,7 @@ public sealed class SpaceReclaimerTests : IDisposable
 
     private SpaceReclaimer Reclaimer(int urgentAfterSteps = int.MaxValue)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs Linux.");
         return new SpaceReclaimer(_files, () => _steps.Count >= urgentAfterSteps, () => _steps.Add((File.Exists(_path), FreedBytes())));
     }
 

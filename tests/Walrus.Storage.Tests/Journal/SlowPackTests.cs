@@ -10,7 +10,7 @@ using Walrus.Testing.Disks;
 namespace Walrus.Storage.Tests.Journal;
 
 /// <summary>Appends that outrun a pack. Each test begins with the first file's pack at rest behind its first piece.</summary>
-public sealed class SlowPackTests : IAsyncLifetime, IDisposable
+public sealed class SlowPackTests : IAsyncLifetime
 {
     private const int FileBytes = 4 * PackOutput.WriteBytes;
     private const int Length = 50_000;
@@ -41,7 +41,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         Time = _time,
     };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _time.Advance(TimeSpan.FromSeconds(1));
         _count = EntriesOfFile + 1;
@@ -49,9 +49,11 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
         await _workers.NextRestAsync();
     }
 
-    public Task DisposeAsync() => _engine.DisposeAsync().Soon();
-
-    public void Dispose() => _workers.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _engine.DisposeAsync().Soon();
+        _workers.Dispose();
+    }
 
     [Fact]
     public async Task DurableValue_WhileAServersAppendsWaitForThePack_IsWritten()

@@ -23,10 +23,10 @@ public class SeedsTests
     [InlineData("2147483648")]
     public void Parse_AnythingElse_Throws(string text) => Should.Throw<FormatException>(() => Seeds.Parse(text));
 
-    [SkippableFact]
+    [Fact]
     public async Task RunSideBySide_RunsEachSeedOnce_AndNamesOneThatFails()
     {
-        Skip.If(Environment.GetEnvironmentVariable(Seeds.Variable) is { Length: > 0 }, "seeds are given from outside");
+        Assert.SkipWhen(Environment.GetEnvironmentVariable(Seeds.Variable) is { Length: > 0 }, "seeds are given from outside");
         ConcurrentQueue<int> ran = [];
         Seeds.RunSideBySide(20, ran.Enqueue);
         ran.Order().ShouldBe(Enumerable.Range(1, 20));
@@ -39,10 +39,10 @@ public class SeedsTests
             .Seed.ShouldBe(7);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Run_AFailure_NamesItsSeedAndStops()
     {
-        Skip.If(Environment.GetEnvironmentVariable(Seeds.Variable) is { Length: > 0 }, "seeds are given from outside");
+        Assert.SkipWhen(Environment.GetEnvironmentVariable(Seeds.Variable) is { Length: > 0 }, "seeds are given from outside");
         List<int> ran = [];
         void Test(int seed)
         {

@@ -7,13 +7,13 @@ namespace Walrus.Testing.Assertions;
 internal static class SeededProperties
 {
     /// <summary>
-    /// <c>make test</c> draws the same cases every time, so it fails only after a change. <c>make test-all</c> draws new ones, and a
-    /// failure prints its seed.
+    /// Draws the same cases every time, so it fails only after a change. <c>WALRUS_NEW_CASES=1</c> draws new ones, and a failure prints
+    /// their seed.
     /// </summary>
     public static void ShouldHold(this Property property, int cases = 100)
     {
-        Config config = Config.QuickThrowOnFailure.WithMaxTest(cases);
-        property.Check(
-            Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? config : config.WithReplay(20_261_225, 0x9E3779B97F4A7C15));
+        Config config = Config.QuickThrowOnFailure.WithQuietOnSuccess(true).WithMaxTest(cases);
+        bool drawsNewCases = Environment.GetEnvironmentVariable("WALRUS_NEW_CASES") == "1";
+        property.Check(drawsNewCases ? config : config.WithReplay(20_261_225, 0x9E3779B97F4A7C15));
     }
 }

@@ -101,5 +101,5 @@ public sealed class PostgresServer : IAsyncDisposable
             UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        })!;
+        }.EndingWithParent())!;
 }

@@ -50,9 +50,8 @@ public sealed class WallClock : IDisposable
     {
         Ahead = TimeSpan.Zero;
         File.WriteAllText(_directory.File("clock.c"), Source);
-        using Process compiler = Process.Start(new ProcessStartInfo(
-            "cc", ["-O2", "-shared", "-fPIC", "-o", _directory.File("clock.so"), _directory.File("clock.c")]) { UseShellExecute = false })!;
-        compiler.WaitForExit();
+        ProcessExitStatus compiler =
+            Process.Run("cc", ["-O2", "-shared", "-fPIC", "-o", _directory.File("clock.so"), _directory.File("clock.c")]);
         if (compiler.ExitCode != 0)
         {
             throw new InvalidOperationException($"cc exited with {compiler.ExitCode}.");

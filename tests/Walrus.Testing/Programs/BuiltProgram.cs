@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Testing.Programs;
 
@@ -13,7 +14,7 @@ public static class BuiltProgram
     /// <summary>The executable <paramref name="name"/> of <paramref name="project"/>, a folder relative to that of Walrus.slnx.</summary>
     public static string PathOf(string project, string name)
     {
-        // The aot and platforms parts of eng/test-all substitute other builds.
+        // The platforms lane of eng/test-all substitutes other builds.
         string file = OperatingSystem.IsWindows() && Path.GetExtension(name) != ".dll" ? name + ".exe" : name;
         if (Environment.GetEnvironmentVariable("WALRUS_PROGRAMS") is { Length: > 0 } folder
             && (name is "walrus" or "walrus-cli" || File.Exists(Path.Combine(folder, file))))
@@ -43,11 +44,6 @@ public static class BuiltProgram
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
         };
-        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
-        {
-            start.KillOnParentExit = true;
-        }
-
         foreach (string variable in start.Environment.Keys.Where(IsReadByWalrus).ToArray())
         {
             start.Environment.Remove(variable);
@@ -58,7 +54,7 @@ public static class BuiltProgram
         // A killed process would leave its diagnostic sockets and pipes in the temporary folder.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         start.Environment["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
-        return start;
+        return start.EndingWithParent();
     }
 
     private static bool IsReadByWalrus(string variable) =>

@@ -5,7 +5,6 @@ using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Librdkafka;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Frontends.Kafka.Shares;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Security;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;

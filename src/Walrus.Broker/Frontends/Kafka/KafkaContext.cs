@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.Links;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;

@@ -1,5 +1,7 @@
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;

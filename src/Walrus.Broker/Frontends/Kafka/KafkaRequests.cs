@@ -11,7 +11,6 @@ using Walrus.Broker.Frontends.Kafka.Transactions;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
 using Walrus.Consensus.Runtime;
 using Walrus.Storage;
 

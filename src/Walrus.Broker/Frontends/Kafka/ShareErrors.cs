@@ -1,6 +1,5 @@
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;

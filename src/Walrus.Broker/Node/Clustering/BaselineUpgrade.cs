@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Node.Clustering;
 

@@ -7,6 +7,8 @@ using Walrus.Broker.Node.Links;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Node.Metadata;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

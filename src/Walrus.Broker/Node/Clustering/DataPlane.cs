@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Replication.Producers;
+using Walrus.Cluster.Schedules;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;
 
@@ -89,8 +89,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         KafkaRelay = new CoordinatorRelay(_calls);
         CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, context.Logging.CreateLogger<GroupHost>());
         LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);
-        KafkaGroups = new GroupHost(
-            coordinators, hooks.ForGroups(_calls), isLed, context.Options.FirstRebalanceDelay, context.Options.ConsumerHeartbeatInterval);
+        GroupHostOptions groups = new(context.Options.FirstRebalanceDelay, context.Options.ConsumerHeartbeatInterval, Guid.NewGuid);
+        KafkaGroups = new GroupHost(coordinators, hooks.ForGroups(_calls), isLed, groups);
         ILogger log = context.Logging.CreateLogger<TransactionHost>();
         Transactions = new TransactionService(coordinators with { Log = log }, _calls, isLed, Router, KafkaGroups, hooks.ForTransactions);
         (KafkaGroups.Budget, Transactions.Coordinators.Budget) = (Budgets.KafkaGroups, Budgets.Transactions);

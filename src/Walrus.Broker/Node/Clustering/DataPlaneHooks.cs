@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Schedules;
 
 namespace Walrus.Broker.Node.Clustering;
 

@@ -1,6 +1,6 @@
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Membership;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;
 

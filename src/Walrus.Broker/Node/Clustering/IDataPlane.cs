@@ -1,7 +1,5 @@
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
 
 namespace Walrus.Broker.Node.Clustering;
 

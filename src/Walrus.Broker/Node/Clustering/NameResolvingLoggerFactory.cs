@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Clustering;

@@ -3,6 +3,8 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Identity;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Security;
 
 namespace Walrus.Broker.Node.Clustering;

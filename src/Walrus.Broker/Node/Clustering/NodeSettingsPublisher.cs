@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Metadata;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Node.Clustering;
 

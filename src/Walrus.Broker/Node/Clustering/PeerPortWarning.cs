@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 
 namespace Walrus.Broker.Node.Clustering;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 
 namespace Walrus.Broker.Node.Clustering;

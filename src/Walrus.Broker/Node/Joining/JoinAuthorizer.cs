@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Broker.Security;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Security;
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Identity;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Joining;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Walrus.Broker.Configuration;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Links;

@@ -1,4 +1,3 @@
-using Walrus.Cluster;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Links;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 

@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Metadata;

@@ -3,6 +3,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Security;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Walrus.Broker.Node.Schedules;
+using Walrus.Cluster.Schedules;
 
 namespace Walrus.Broker.Services;
 

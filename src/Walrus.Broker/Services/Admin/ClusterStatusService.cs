@@ -2,6 +2,7 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

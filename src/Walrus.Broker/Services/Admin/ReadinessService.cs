@@ -1,6 +1,7 @@
 using System.Globalization;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Services;

@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;

@@ -1,7 +1,7 @@
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
 using Walrus.Protocol;

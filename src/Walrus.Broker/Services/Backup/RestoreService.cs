@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Text.Json;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Protocol;
 

@@ -1,5 +1,6 @@
 using Walrus.Broker.Results;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Protocol;
 

@@ -1,6 +1,8 @@
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;

@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Broker.Services;
 

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Protocol;
 using Walrus.Storage;

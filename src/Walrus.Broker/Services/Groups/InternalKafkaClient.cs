@@ -1,7 +1,9 @@
 using System.Buffers;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Services;

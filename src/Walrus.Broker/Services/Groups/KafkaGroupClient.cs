@@ -1,7 +1,8 @@
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Protocol;
 using GroupTable = Walrus.Kafka.Groups.GroupTable;

@@ -1,6 +1,8 @@
-using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 
@@ -69,7 +71,7 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
 
     /// <summary>Like <see cref="AppendAsync"/>, for the first scheduled records that fit in one batch, and at least one.</summary>
     /// <remarks>Thread-safe.</remarks>
-    public async Task<Result<AppendedBatch>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
+    public async Task<Attempt<AppendedBatch>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
     {
         await WaitForCapacityAsync();
         long free = Math.Min(BatchBytes, topic.Configuration.Extra.MessageBytesMax ?? BatchBytes) - RecordBatchWriter.OverheadBytes;
@@ -78,7 +80,8 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
             .. entries.Select(DeadLetterFormat.ToRecord)
                 .TakeWhile((record, index) => (free -= RecordBatchWriter.RecordBytesMax(record)) >= 0 || index == 0),
         ];
-        return await SendAsync(topic, produce.PrepareScheduled(topic, partition, Encode(records)), records.Length);
+        Result<AppendedBatch> sent = await SendAsync(topic, produce.PrepareScheduled(topic, partition, Encode(records)), records.Length);
+        return sent.Error is { } error ? Attempt<AppendedBatch>.Failed(error.Message) : new(sent.Value);
     }
 
     private Task<Result<AppendedBatch>> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records) =>

@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Storage;
 

@@ -1,6 +1,7 @@
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Storage;
 

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;

@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Broker.Services;
 

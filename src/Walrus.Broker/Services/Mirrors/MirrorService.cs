@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization.Metadata;
-using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Memory;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;

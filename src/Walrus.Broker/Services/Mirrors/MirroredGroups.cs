@@ -1,8 +1,10 @@
 using System.Text;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
 using Walrus.Protocol;

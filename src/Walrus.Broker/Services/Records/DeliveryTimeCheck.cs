@@ -1,5 +1,5 @@
-using Walrus.Broker.Node.Schedules;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 

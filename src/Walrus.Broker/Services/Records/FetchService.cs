@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Storage;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Services;
 

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 

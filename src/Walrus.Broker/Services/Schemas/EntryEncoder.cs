@@ -1,5 +1,6 @@
 using Walrus.Broker.Results;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Schemas;
 using Walrus.Security;

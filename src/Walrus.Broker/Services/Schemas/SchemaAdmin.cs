@@ -1,6 +1,6 @@
 using System.Text;
 using Walrus.Broker.Results;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using static Walrus.Broker.Services.SchemaQueries;
 

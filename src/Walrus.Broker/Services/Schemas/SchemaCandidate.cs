@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Schemas;
 
 namespace Walrus.Broker.Services;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Services;
 

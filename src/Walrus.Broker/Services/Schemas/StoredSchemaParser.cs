@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Walrus.Broker.Results;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Schemas;
 
 namespace Walrus.Broker.Services;

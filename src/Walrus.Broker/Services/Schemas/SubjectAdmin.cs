@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Unicode;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Schemas;
 using Walrus.Security;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Services;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Kafka;
 using Walrus.Protocol;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Services;
 

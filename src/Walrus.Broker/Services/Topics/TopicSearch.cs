@@ -1,5 +1,5 @@
 using Walrus.Broker.Results;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;

@@ -1,7 +1,8 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The in-memory state of a cursor on its coordinator, with a request queue and a read-ahead buffer. Position updates are pipelined.

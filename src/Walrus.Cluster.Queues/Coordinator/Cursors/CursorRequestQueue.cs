@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The FIFO request queue of one cursor. Also tracks whether the loop that serves these requests is running.</summary>
 internal sealed class CursorRequestQueue(TimeProvider time)

@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>A cursor's prefetched records, in log order. Not thread-safe.</summary>
 internal sealed class ReadAhead(ReadAheadShare budget)

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The part of the node's read-ahead memory that one coordinator uses. Disposal releases all of it, including the bytes still held by idle

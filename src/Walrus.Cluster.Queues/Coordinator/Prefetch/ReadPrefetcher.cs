@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Reads a backlog's next records while consumers process the previous ones. Not thread-safe.</summary>
 internal sealed class ReadPrefetcher(

@@ -1,6 +1,7 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Reads a topic's partitions for a cursor or group, with a timeout so that a slow partition does not block the others. A timed-out read

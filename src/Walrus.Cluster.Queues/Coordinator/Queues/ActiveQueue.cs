@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A queue in memory on its coordinator, from its first request until it is idle or the coordinator stops. Consume requests are served in

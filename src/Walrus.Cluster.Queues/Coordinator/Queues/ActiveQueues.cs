@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The active native groups of one coordinator.</summary>
 internal sealed class ActiveQueues(CursorCoordinator owner)

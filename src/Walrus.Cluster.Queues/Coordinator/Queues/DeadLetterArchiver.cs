@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Writes the dead letters of a queue's records that were rejected or have failed their last attempt. At most one loop runs. It

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// The partitions that a group has read to their end and that have not changed since. The group skips them when it looks for records. Not

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Executes the requests of operators, which name offsets instead of receipts. The caller must hold the queue's lock.</summary>
 internal sealed class OperatorRequests(QueueContext queue, QueueLedger ledger)

@@ -1,6 +1,7 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Scans the log for a queue that orders by key, and selects its first deliveries. One search runs at a time. The caller must not hold

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Limits the unacknowledged deliveries of all consumer groups on this node, and issues the sequence numbers that order deliveries.

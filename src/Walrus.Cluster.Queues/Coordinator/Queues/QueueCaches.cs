@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>What a queue remembers of its reads of the topic. All of it can be read again. Not thread-safe.</summary>
 internal sealed class QueueCaches(CursorCoordinator owner, TopicId topic)

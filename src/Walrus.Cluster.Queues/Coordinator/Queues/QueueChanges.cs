@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Runs the requests that deliver no records. Each first does the reads that validate it, and then takes effect in one step under the

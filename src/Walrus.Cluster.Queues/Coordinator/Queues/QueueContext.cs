@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>What the parts of one <see cref="ActiveQueue"/> share: its key, its coordinator and its lock.</summary>
 internal sealed class QueueContext(CursorCoordinator owner, QueueKey key)

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Serves one consume request at a time. The search for its records runs outside the queue's lock, so the dispatcher discards whatever a

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>The result of looking up one record.</summary>
 internal readonly record struct FoundEntry(PartitionReadStatus Status, Entry? Entry, Offset Start, string? Reason)

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Keeps a queue's delivery state and its log in step. Only this type writes the queue's log records. A change takes effect in memory at

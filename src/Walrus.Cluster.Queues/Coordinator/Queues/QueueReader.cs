@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Why a queue reads a record.</summary>
 internal enum ReadPurpose

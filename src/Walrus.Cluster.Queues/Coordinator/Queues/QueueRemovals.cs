@@ -1,4 +1,6 @@
-namespace Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Reports the unfinished records that retention, DeleteRecords or compaction has removed from a queue.</summary>
 internal static class QueueRemovals

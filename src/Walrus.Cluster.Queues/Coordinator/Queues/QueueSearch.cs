@@ -1,6 +1,7 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>Collects the records for one consume response, and retains their buffers until disposed or transferred.</summary>
 internal sealed class QueueSearch(QueueRpcRequest request, ClusterMetadata began, int room, int freshRoom) : IDisposable

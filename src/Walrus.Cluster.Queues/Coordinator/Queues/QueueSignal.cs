@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Wakes the loop that serves a queue's consume requests, when a request arrives or the queue's state changes. The loop waits either on

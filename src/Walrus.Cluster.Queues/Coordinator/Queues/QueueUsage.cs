@@ -1,6 +1,6 @@
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// One queue's share of the counters that enforce the node-wide limits. It adds only differences to them, so reporting zero returns the

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Orders a group's log writes and responses, so that no response depends on an uncommitted write. Items are queued under the group's lock,

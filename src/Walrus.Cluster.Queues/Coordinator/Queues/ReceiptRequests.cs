@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Executes the requests of consumers, which name deliveries by their receipts. A stale or forged receipt changes nothing, and the

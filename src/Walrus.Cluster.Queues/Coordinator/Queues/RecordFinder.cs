@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// Selects the records for a consume request. It locks none of them, so the caller must check that they are still available. One search

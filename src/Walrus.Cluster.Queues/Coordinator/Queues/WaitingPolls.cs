@@ -1,4 +1,4 @@
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Queues;
 
 /// <summary>
 /// A queue's consume requests that wait for records, in arrival order. Whoever removes a request responds to it, so each gets one

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;

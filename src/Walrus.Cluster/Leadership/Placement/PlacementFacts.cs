@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Chooses further replicas for a segment: by health first, then by zone, disk usage and load.</summary>

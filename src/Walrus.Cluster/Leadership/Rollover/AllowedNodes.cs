@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>The nodes from which a partition's next replicas are chosen, and how many of them.</summary>

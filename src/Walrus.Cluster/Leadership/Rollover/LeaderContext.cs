@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>What <see cref="LeaderRule"/> knows of the cluster.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>A leader's statistics of an open segment: its epoch, record count and stored size.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Tracks whether Kafka clients may still be waiting to reconnect to a node that has restarted. Not thread-safe.</summary>

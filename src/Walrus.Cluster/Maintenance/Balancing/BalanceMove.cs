@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>A planned move of one replica of a sealed segment, whose current replica set is <paramref name="Replicas"/>.</summary>

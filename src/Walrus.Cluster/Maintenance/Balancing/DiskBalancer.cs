@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster;
 

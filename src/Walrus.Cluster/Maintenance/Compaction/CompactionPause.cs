@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Cluster;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Reassigns a sealed segment: copies it to the new replicas, then proposes the new replica set.</summary>

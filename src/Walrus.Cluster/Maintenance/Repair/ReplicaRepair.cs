@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster;
 

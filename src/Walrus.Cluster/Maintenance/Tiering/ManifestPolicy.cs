@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Decides whether a manifest, which was written from the metadata <c>saved</c>, is outdated.</summary>

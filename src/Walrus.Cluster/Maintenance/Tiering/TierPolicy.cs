@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Walrus.Cluster.Metadata;
 using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Determines the arrival times that an upload stores. They decide a segment's retention once it has no replicas.</summary>

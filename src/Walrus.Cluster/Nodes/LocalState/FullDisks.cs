@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 using Walrus.Storage;
 

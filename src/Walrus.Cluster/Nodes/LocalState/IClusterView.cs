@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>This node's current view of cluster metadata and peer health. Thread-safe.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster;
 
@@ -69,7 +70,7 @@ public sealed class MetadataFeed : IMetadataListener
             return;
         }
 
-        // Whoever sees the baseline in Replayed must see it in State too.
+        // State is published first, so a thread that finds the baseline level in Replayed also finds it in State.
         ClusterMetadata before = Interlocked.Exchange(ref _state, state);
         Volatile.Write(ref _replayed, state);
         _changed.Raise();

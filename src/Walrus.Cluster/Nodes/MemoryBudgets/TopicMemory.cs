@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Estimates the heap that topics take on one node: all metadata, and an even share of the replicas.</summary>

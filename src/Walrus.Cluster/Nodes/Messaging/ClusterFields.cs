@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Cluster;

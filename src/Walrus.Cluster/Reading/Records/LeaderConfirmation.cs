@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Decides whether to trust a leader's high watermark, which is authoritative only while it is still the leader.</summary>

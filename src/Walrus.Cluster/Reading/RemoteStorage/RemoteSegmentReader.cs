@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Numerics;
+using Walrus.Cluster.Metadata;
 using Walrus.ObjectStorage;
 
 namespace Walrus.Cluster;

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Receives the results of polling remote leaders. Never called under a poller's lock.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Peers;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication.Producers;

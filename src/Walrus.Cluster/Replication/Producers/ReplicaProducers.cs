@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Replication.Producers;
 
 /// <summary>An index of the producer batches in one local replica, updated on append. Thread-safe.</summary>

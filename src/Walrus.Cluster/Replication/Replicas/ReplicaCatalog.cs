@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Replication;
 
 /// <summary>Looks up this node's replicas, and the metadata that they were last reconciled with. Thread-safe.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Storage;
 

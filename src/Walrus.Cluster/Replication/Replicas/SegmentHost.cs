@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Peers;
 using Walrus.Storage;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Storage;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Cluster;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster;
 

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Requests to the segment replicas of any node, including this one. A null result means no valid response.</summary>

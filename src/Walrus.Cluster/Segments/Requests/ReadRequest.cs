@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Reads records from a replica (docs/internals/formats/segment-requests.md).</summary>

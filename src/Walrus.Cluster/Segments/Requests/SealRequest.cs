@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster;
 
 /// <summary>Fences a replica at the seal's epoch and requests its end offset (docs/internals/formats/segment-requests.md).</summary>

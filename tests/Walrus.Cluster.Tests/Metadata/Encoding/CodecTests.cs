@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Metadata.Encoding;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Security;
 
 namespace Walrus.Cluster.Tests.Metadata.Encoding;

@@ -1,4 +1,6 @@
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
 using static Walrus.Cluster.Tests.Queues.Cursors.CursorDraw;

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Cluster.Tests.Queues.Cursors;
 

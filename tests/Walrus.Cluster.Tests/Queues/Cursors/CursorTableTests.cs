@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Queues;
 using static Walrus.Cluster.Tests.Queues.Cursors.CursorDraw;
 using static Walrus.Cluster.Tests.Scene;
 

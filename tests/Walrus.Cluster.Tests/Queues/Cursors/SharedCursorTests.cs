@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using static Walrus.Cluster.Tests.Scene;
 

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 
 namespace Walrus.Cluster.Tests.Queues.Cursors;

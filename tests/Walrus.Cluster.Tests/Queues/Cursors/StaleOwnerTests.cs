@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Tests.Routing.Fakes;
 using static Walrus.Cluster.Tests.Scene;
 

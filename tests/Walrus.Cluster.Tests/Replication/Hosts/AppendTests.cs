@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Peers;
 using Walrus.Storage;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Peers;
 using Walrus.Storage;

@@ -1,3 +1,6 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+
 namespace Walrus.Cluster.Tests.Replication.Hosts;
 
 /// <summary>What one node of a test has been told of the metadata.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Cluster.Tests.Producers;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Tests.Replication.Hosts;
 using static Walrus.Cluster.Tests.Scene;

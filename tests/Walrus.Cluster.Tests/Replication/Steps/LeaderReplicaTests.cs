@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication;
 using static Walrus.Cluster.Tests.Scene;
 

@@ -1,5 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Replication;
 using Walrus.Cluster.Tests.Encoding;
 using static Walrus.Cluster.Tests.Scene;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 
 /// <summary>Applies what is proposed at once.</summary>

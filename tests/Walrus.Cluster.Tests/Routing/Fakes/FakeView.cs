@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 
 /// <summary>What one node knows, which may be less than what is so.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+
 namespace Walrus.Cluster.Tests.Routing.Fakes;
 
 /// <summary>Finds changed partitions by comparing their states every 20 ms of test time.</summary>

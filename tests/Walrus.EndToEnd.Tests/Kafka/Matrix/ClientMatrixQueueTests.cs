@@ -1,16 +1,16 @@
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
 /// <summary>Each share consumer works a queue, before and after a failover.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka-matrix")]
 [Collection(nameof(Matrix))]
 public sealed class ClientMatrixQueueTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Clients => ["franz-go", "librdkafka"];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public async Task ShareConsumer_ThroughAFailover_FinishesEachJobAsOnKafka(string client)
     {
@@ -18,11 +18,11 @@ public sealed class ClientMatrixQueueTests(ITestOutputHelper output)
         await CheckAsync(client, cluster);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public async Task ShareConsumer_OnApacheKafka_MeetsTheSameExpectations(string client)
     {
-        Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
+        Skip.IfMissing(ShareProgram.Missing);
         await using ApacheKafka cluster = new(3);
         await CheckAsync(client, cluster);
     }
@@ -30,7 +30,7 @@ public sealed class ClientMatrixQueueTests(ITestOutputHelper output)
     private async Task CheckAsync(string client, IMatrixCluster cluster)
     {
         string? missing = client == "franz-go" ? DriverPrograms.GoMissing : DriverPrograms.PythonMissing;
-        Skip.If(missing is not null, missing);
+        Skip.IfMissing(missing);
         using TempDirectory folder = new();
         await using ProcessDriver driver = client == "franz-go"
             ? new ProcessDriver(await DriverPrograms.BuildGoAsync(folder.Path), client)

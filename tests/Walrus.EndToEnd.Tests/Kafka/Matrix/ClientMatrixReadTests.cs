@@ -1,27 +1,27 @@
 using Walrus.Client;
 using Walrus.Testing;
-using Xunit.Abstractions;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
 /// <summary>Each client reads every kind of batch that Walrus creates or rewrites, from the start and from within batches.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka-matrix")]
 [Collection(nameof(Matrix))]
 public sealed class ClientMatrixReadTests(WalrusTopicSet walrus, KafkaTopicSet kafka, ITestOutputHelper output)
     : IClassFixture<WalrusTopicSet>, IClassFixture<KafkaTopicSet>
 {
     public static TheoryData<string> Clients => MatrixClient.Names;
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public async Task Client_OnEveryKindOfBatch_DeliversWhatItDeliversOnKafka(string client) =>
         await CheckAsync(MatrixClient.Require(client), await walrus.GetAsync());
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public async Task Client_OnApacheKafka_MeetsTheSameExpectations(string client)
     {
-        Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
+        Skip.IfMissing(ShareProgram.Missing);
         await CheckAsync(MatrixClient.Require(client), await kafka.GetAsync());
     }
 

@@ -1,9 +1,8 @@
-using Xunit.Abstractions;
-
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
 /// <summary>Each client writes and follows a topic. The tests of a theory share one run of all clients.</summary>
 [Trait("Run", "long")]
+[Trait("Part", "kafka-matrix")]
 [Collection(nameof(Matrix))]
 public sealed class ClientMatrixTrafficTests(ITestOutputHelper output)
 {
@@ -12,15 +11,15 @@ public sealed class ClientMatrixTrafficTests(ITestOutputHelper output)
 
     public static TheoryData<string> Clients => MatrixClient.Names;
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public Task Client_ThroughRolloversADrainAndAFailover_BehavesAsOnKafka(string client) => CheckAsync(client, OnWalrus);
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Clients))]
     public Task Client_OnApacheKafka_MeetsTheSameExpectations(string client)
     {
-        Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
+        Skip.IfMissing(ShareProgram.Missing);
         return CheckAsync(client, OnKafka);
     }
 

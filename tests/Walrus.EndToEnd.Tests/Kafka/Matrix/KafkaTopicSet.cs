@@ -3,14 +3,12 @@ using Confluent.Kafka;
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
 /// <summary>The matrix's topics on Apache Kafka. Its mirrored, restored and tiered topics would hold the batches of "aborted".</summary>
-public sealed class KafkaTopicSet : IAsyncLifetime
+public sealed class KafkaTopicSet : IAsyncDisposable
 {
     private ApacheKafka? _kafka;
     private Task<StoredTopic[]>? _topics;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync() => await (_kafka?.DisposeAsync() ?? ValueTask.CompletedTask);
+    public async ValueTask DisposeAsync() => await (_kafka?.DisposeAsync() ?? ValueTask.CompletedTask);
 
     /// <summary>Starts the broker and writes the topics at the first call.</summary>
     internal Task<StoredTopic[]> GetAsync() => _topics ??= CreateAsync(new ApacheKafka(1));

@@ -65,7 +65,7 @@ internal sealed record MatrixClient(string Name, string? Missing, Func<string, s
     public static MatrixClient Require(string name)
     {
         MatrixClient client = All.Single(client => client.Name == name);
-        Skip.If(client.Missing is not null, client.Missing);
+        Skip.IfMissing(client.Missing);
         return client;
     }
 }

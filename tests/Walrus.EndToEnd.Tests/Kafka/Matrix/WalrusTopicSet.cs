@@ -11,7 +11,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
 /// <summary>A topic for each kind of batch that Walrus creates or rewrites, on single nodes that all clients share.</summary>
-public sealed class WalrusTopicSet : IAsyncLifetime
+public sealed class WalrusTopicSet : IAsyncDisposable
 {
     /// <summary>The last release whose placeholders are commit markers without a value.</summary>
     private const string Release = "0.1.1873";
@@ -21,9 +21,7 @@ public sealed class WalrusTopicSet : IAsyncLifetime
     private readonly ConcurrentBag<TestCluster> _nodes = [];
     private Task<StoredTopic[]>? _topics;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
 
     /// <summary>Starts the nodes and writes the topics at the first call.</summary>
     internal Task<StoredTopic[]> GetAsync() => _topics ??= CreateAsync();

@@ -7,21 +7,21 @@ using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
-using Xunit.Abstractions;
 using static Walrus.EndToEnd.Tests.Kafka.Moving.CountingApplication;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Moving;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka-java")]
 public sealed class MigrationTests(ITestOutputHelper output)
 {
     private readonly CountingApplication _application = new();
 
-    [SkippableFact]
+    [Fact]
     public async Task Application_MovingFromKafkaWhileTheMirrorAndANodeAreKilled_OutputsEachInputOnce()
     {
         string? libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
-        Skip.If(string.IsNullOrEmpty(libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Assert.SkipWhen(string.IsNullOrEmpty(libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
         using TestAuthority authority = new("source");
         await using TestCluster target = await TestCluster.StartAsync(3);
         await using SecureKafka kafka = await SecureKafka.StartAsync(libs!, target.Folder, authority);
@@ -29,10 +29,10 @@ public sealed class MigrationTests(ITestOutputHelper output)
         await MoveAsync(kafka.Client, target);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task ShareGroup_MovingFromKafka_GetsExactlyItsUnfinishedJobs()
     {
-        Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
+        Skip.IfMissing(ShareProgram.Missing);
         using TestAuthority authority = new("source");
         await using TestCluster target = await TestCluster.StartAsync(1);
         await using SecureKafka kafka = await SecureKafka.StartAsync(ShareProgram.Libs, target.Folder, authority);

@@ -6,6 +6,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Kafka.Moving;
 
 [Trait("Run", "long")]
+[Trait("Part", "kafka")]
 public sealed class SlowSourceTests
 {
     private const string Group = "billing";

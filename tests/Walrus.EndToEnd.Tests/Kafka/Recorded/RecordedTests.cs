@@ -24,6 +24,7 @@ public sealed class RecordedTests
 
     [Fact]
     [Trait("Run", "long")]
+    [Trait("Part", "kafka")]
     public async Task EachOfThreeNodes_AskedWhatKafkaWasAsked_AnswersAlike()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, WithKafkaDefaults);

@@ -1,3 +1,5 @@
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Cluster.Replication;
 using Walrus.Explorer.Tests.Machines;
 using Walrus.Explorer.Tests.Search;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Explorer.Tests.Cluster;
 

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Explorer.Tests.Invariants;
 
 namespace Walrus.Explorer.Tests.Cluster;

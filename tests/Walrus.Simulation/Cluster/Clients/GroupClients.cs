@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,6 +1,6 @@
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,10 +1,12 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Storage;
-using PartitionId = Walrus.Cluster.PartitionId;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 

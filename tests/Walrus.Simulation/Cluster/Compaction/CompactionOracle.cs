@@ -1,5 +1,6 @@
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;

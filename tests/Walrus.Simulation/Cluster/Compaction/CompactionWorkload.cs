@@ -1,8 +1,10 @@
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Storage;
-using PartitionId = Walrus.Cluster.PartitionId;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 

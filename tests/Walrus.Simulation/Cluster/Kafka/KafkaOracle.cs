@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Testing;
 

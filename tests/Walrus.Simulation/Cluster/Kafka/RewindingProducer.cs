@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Mirroring;
 using Walrus.Protocol;
 

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
 

@@ -1,7 +1,9 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Peers;
 using Walrus.Storage;
-using PartitionId = Walrus.Cluster.PartitionId;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 

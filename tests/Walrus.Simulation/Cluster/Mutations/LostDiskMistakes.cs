@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 

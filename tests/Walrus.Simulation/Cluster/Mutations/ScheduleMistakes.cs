@@ -1,4 +1,4 @@
-using Walrus.Broker.Node.Schedules;
+using Walrus.Cluster.Schedules;
 using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
@@ -34,7 +34,7 @@ internal sealed class CheckpointsBeforeTheCopy() : ScheduleMistake(ScheduleOracl
         Append = async (topic, partition, records) =>
             right.Append(topic, partition, [records.First()]) is var append && topic.IsSchedule
                 ? await append
-                : new AppendedBatch(Offset.Zero, 1),
+                : new(new AppendedBatch(Offset.Zero, 1)),
     };
 }
 
@@ -43,7 +43,10 @@ internal sealed class RepeatsScheduledBatches() : ScheduleMistake(ScheduleOracle
     public override ScheduleContext Change(ScheduleContext right) => right with
     {
         Append = async (topic, partition, records) =>
-            (await right.Append(topic, partition, records)).Map(static batch => batch with { Count = 1 }),
+        {
+            Attempt<AppendedBatch> appended = await right.Append(topic, partition, records);
+            return appended with { Value = appended.Value with { Count = 1 } };
+        },
     };
 }
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Node.Transactions;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
 

@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Testing.Disks;

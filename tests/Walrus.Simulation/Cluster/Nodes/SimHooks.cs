@@ -1,8 +1,8 @@
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -5,6 +5,7 @@ using Walrus.Broker.Node.Links;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Node.Metadata;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

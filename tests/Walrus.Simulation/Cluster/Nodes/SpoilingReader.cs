@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Testing.Faults;
 
 namespace Walrus.Simulation.Cluster;

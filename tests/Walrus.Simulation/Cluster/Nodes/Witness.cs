@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,4 +1,6 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Simulation.Cluster;
 

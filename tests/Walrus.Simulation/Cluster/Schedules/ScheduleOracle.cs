@@ -1,8 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Node.Schedules;
-using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
 
@@ -57,7 +57,7 @@ internal sealed class ScheduleOracle(ClusterWorld world)
                 CheckLeader(context.View.Own, all[^1]);
             }
 
-            Result<AppendedBatch> appended = await context.Append(topic, partition, all);
+            Attempt<AppendedBatch> appended = await context.Append(topic, partition, all);
             _copied.UnionWith(all.Take(appended.Error is null ? appended.Value.Count : 0).Select(IdOf));
             return appended;
         },

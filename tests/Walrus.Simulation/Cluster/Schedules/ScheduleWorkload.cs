@@ -1,8 +1,9 @@
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 using Walrus.Storage;
-using PartitionId = Walrus.Cluster.PartitionId;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 

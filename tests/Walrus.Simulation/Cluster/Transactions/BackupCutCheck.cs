@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Simulation.Cluster;

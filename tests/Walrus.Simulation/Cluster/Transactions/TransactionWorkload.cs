@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,5 +1,7 @@
 using System.Text;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,4 +1,6 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;

@@ -1,8 +1,9 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 using Walrus.Storage.Format;
 using Walrus.Testing.Disks;
-using PartitionId = Walrus.Cluster.PartitionId;
+using PartitionId = Walrus.Cluster.Metadata.PartitionId;
 
 namespace Walrus.Simulation.Cluster;
 

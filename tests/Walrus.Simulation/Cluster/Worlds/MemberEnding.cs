@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 
 namespace Walrus.Simulation.Cluster;

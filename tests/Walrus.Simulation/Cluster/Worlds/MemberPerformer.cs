@@ -2,6 +2,7 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Simulation.Cluster;

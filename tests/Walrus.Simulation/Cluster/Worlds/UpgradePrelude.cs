@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -11,7 +12,7 @@ internal sealed class UpgradePrelude(ClusterWorld world)
     private const string Policy = "compact,delete";
 
     private static readonly TopicName History = new("history");
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly SimRandom _random = new((ulong)world.Plan.Seed * 0xD1B54A32D192ED03);
 
@@ -35,9 +36,9 @@ internal sealed class UpgradePrelude(ClusterWorld world)
             await StartAsync(majority);
         }
 
-        await world.UntilAsync(() => majority.All(node => world.Up[node].HasEntered), "a majority to raise the level", Patience);
+        await world.UntilAsync(() => majority.All(node => world.Up[node].HasEntered), "a majority to raise the level", Timeout);
         await StartAsync(world.Nodes);
-        await world.UntilAsync(() => world.AreAllUp, "the other nodes to follow", Patience);
+        await world.UntilAsync(() => world.AreAllUp, "the other nodes to follow", Timeout);
         await CheckHistoryAsync();
 
         // The clients and faults of a seed begin with leaders that run.
@@ -45,7 +46,7 @@ internal sealed class UpgradePrelude(ClusterWorld world)
             () => world.Oracle.Metadata.Newest.Partitions().All(one => world.Up[(int)one.Partition.Last.Leader.Node.Value].Life
                 == one.Partition.Last.Leader),
             "every partition to have a leader again",
-            Patience);
+            Timeout);
     }
 
     private async Task StartAsync(IEnumerable<int> nodes)
@@ -91,7 +92,7 @@ internal sealed class UpgradePrelude(ClusterWorld world)
 
         while (world.Oracle.Metadata.Newest.FindTopic(History) is not null)
         {
-            await world.Any()!.AskAsync(node => node.Proposer.ProposeAsync(new DeleteTopic(topic.Id), default), world.Clock, Patience);
+            await world.Any()!.AskAsync(node => node.Proposer.ProposeAsync(new DeleteTopic(topic.Id), default), world.Clock, Timeout);
         }
     }
 }

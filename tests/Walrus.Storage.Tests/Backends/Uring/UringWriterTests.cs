@@ -10,7 +10,7 @@ namespace Walrus.Storage.Tests.Backends.Uring;
 public class UringWriterTests
 {
     /// <summary>Skips the test where this process may have no ring.</summary>
-    public static void SkipWithoutUring()
+    internal static void SkipWithoutUring()
     {
         bool works = UringSupport.TryCreate(out UringWriter? writer, out string refusal);
         if (OperatingSystem.IsLinux())
@@ -18,11 +18,11 @@ public class UringWriterTests
             writer?.Dispose();
         }
 
-        Skip.IfNot(works, refusal);
+        Assert.SkipUnless(works, refusal);
     }
 
     /// <summary>With the kernel's hold on the buffer, and without, as where RLIMIT_MEMLOCK is small.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void WriteAndFlush_AnyLength_IsDurableAndExact(bool registers)
@@ -47,7 +47,7 @@ public class UringWriterTests
     }
 
     /// <summary>man 4 full: every write says that there is no room. The flush behind it is cancelled.</summary>
-    [SkippableFact]
+    [Fact]
     public void WriteAndFlush_DeviceFull_IsAFailedWrite()
     {
         SkipWithoutUring();
@@ -58,7 +58,7 @@ public class UringWriterTests
     }
 
     /// <summary>/dev/null takes every byte and cannot be flushed (EINVAL): the failure of the linked flush itself.</summary>
-    [SkippableFact]
+    [Fact]
     public void WriteAndFlush_FlushFails_IsAFailedFlush()
     {
         SkipWithoutUring();
@@ -68,12 +68,12 @@ public class UringWriterTests
         writer.WriteAndFlush(file, 0, new byte[100]).ShouldBe(new LinkedOutcome(LinkedEnd.FlushFailed, 0, 22));
     }
 
-    [SkippableFact]
+    [Fact]
     public void WriteAndFlush_VolumeFillsUpInTheMiddle_IsUnfinishedAfterWhatFitted()
     {
         SkipWithoutUring();
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=64k", out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         using SafeFileHandle file = File.OpenHandle(Path.Combine(mount.Path, "a"), FileMode.CreateNew, FileAccess.ReadWrite);
         using UringWriter writer = Create();
 
@@ -82,7 +82,7 @@ public class UringWriterTests
         outcome.ShouldBe(new LinkedOutcome(LinkedEnd.Unfinished, 64 * 1024, 0));
     }
 
-    [SkippableFact]
+    [Fact]
     public void WriteAndFlush_FileOrWriterClosed_ThrowsObjectDisposed()
     {
         SkipWithoutUring();
@@ -100,7 +100,7 @@ public class UringWriterTests
         Should.Throw<ObjectDisposedException>(() => writer.WriteAndFlush(again, 0, new byte[1]));
     }
 
-    [SkippableFact]
+    [Fact]
     public void SharedUring_LastUserGone_MakesANewRingForTheNext()
     {
         SkipWithoutUring();

@@ -1,5 +1,7 @@
 using System.Reflection;
+using Walrus.Testing;
 using Xunit.Sdk;
+using Xunit.v3;
 
 namespace Walrus.Storage.Tests.Engine.Places;
 
@@ -20,17 +22,19 @@ public enum PlaceKind
 
 /// <summary>
 /// Runs a theory on the kinds of place that differ in what the engine does: a simulated disk, one whose flushes are linked to writes, and
-/// real files. <c>WALRUS_PLACES=all</c>, which <c>make test-all</c> sets, adds the other ways to write real files; what those do by
-/// themselves <c>JournalFileSuite</c> tests on each of them.
+/// real files. A run at full size adds the other ways to write real files. <c>JournalFileSuite</c> tests each of those by itself.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class EveryPlaceAttribute : DataAttribute
 {
-    private static readonly PlaceKind[] Kinds = Environment.GetEnvironmentVariable("WALRUS_PLACES") == "all"
+    private static readonly PlaceKind[] Kinds = Sizes.AreFull
         ? Enum.GetValues<PlaceKind>()
         : [PlaceKind.Simulated, PlaceKind.SimulatedLinked, PlaceKind.MappedReads];
 
-    public override IEnumerable<object[]> GetData(MethodInfo testMethod) => Kinds.Select(kind => new object[] { kind });
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) =>
+        new([.. Kinds.Select(static kind => new TheoryDataRow(kind))]);
+
+    public override bool SupportsDiscoveryEnumeration() => true;
 }
 
 /// <summary>What the kinds stand for.</summary>

@@ -17,14 +17,14 @@ public sealed class VolumeTests
     private static readonly TopicName Logs = new("logs");
 
     /// <summary>Another program takes the last of the volume, under load; then there is room again.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("btrfs")]
     [InlineData("xfs")]
     [Trait("Run", "long")]
     public Task Append_OnAVolumeThatCopiesOnWriteAndIsFilled_GoesOnWhenThereIsRoom(string type) => FillAsync(type, FsyncSchedule.SyncEach);
 
     /// <summary>The same with an engine that flushes by the 32 MiB.</summary>
-    [SkippableTheory]
+    [Theory]
     [Trait("Run", "long")]
     [InlineData("btrfs")]
     [InlineData("xfs")]
@@ -33,7 +33,7 @@ public sealed class VolumeTests
     private static async Task FillAsync(string type, FsyncSchedule fsync)
     {
         using TempMount? mount = TempMount.TryCreateOnImage(type, VolumeBytes, out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         string data = Path.Combine(mount.Path, "data");
         LogOptions options = Options(data) with { Fsync = fsync };
         List<byte[]> accepted = [];
@@ -44,8 +44,7 @@ public sealed class VolumeTests
         // All that the journal has is shared with a copy from here on: overwriting it needs room.
         foreach (string file in Directory.GetFiles(Path.Combine(data, "journal")))
         {
-            using Process copy = Process.Start("cp", ["--reflink=auto", file, Path.Combine(mount.Path, Path.GetFileName(file) + ".copy")]);
-            await copy.WaitForExitAsync();
+            await Process.RunAsync("cp", ["--reflink=auto", file, Path.Combine(mount.Path, Path.GetFileName(file) + ".copy")]);
         }
 
         string ballast = Path.Combine(mount.Path, "ballast");
@@ -75,11 +74,11 @@ public sealed class VolumeTests
     }
 
     /// <summary>Btrfs finds a changed byte by its own checksum, and then answers as a disk does whose sector is lost.</summary>
-    [SkippableFact]
+    [Fact]
     public async Task Open_WithASectorOfTheJournalThatCannotBeRead_SaysWhichFile()
     {
         using TempMount? mount = TempMount.TryCreateOnImage("btrfs", VolumeBytes, out string reason);
-        Skip.If(mount is null, reason);
+        Assert.SkipWhen(mount is null, reason);
         string data = Path.Combine(mount.Path, "data");
         string copy = Path.Combine(mount.Path, "copy");
         byte[] marked = Encoding.ASCII.GetBytes($"find me {Guid.NewGuid()} ".PadRight(EntryBytes, 'x'));
@@ -91,8 +90,7 @@ public sealed class VolumeTests
             await PutAsync(log, [], 20);
 
             // As a killed process leaves it; and the copies are files of the usual kind, which have checksums.
-            using Process copying = Process.Start("cp", ["-r", "--reflink=never", data, copy]);
-            await copying.WaitForExitAsync();
+            await Process.RunAsync("cp", ["-r", "--reflink=never", data, copy]);
         }
 
         Directory.Delete(data, recursive: true);
@@ -137,10 +135,10 @@ public sealed class VolumeTests
         _ = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync([1]));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Directory_MovedUnderAnEngineThatNeedsANewFile_IsTheCauseOfItsFailure()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "only Linux says where an open file is");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux says where an open file is");
         using TempDirectory at = new();
         string data = at.File("data");
         await using LogEngine engine = await LogEngine.OpenAsync(Options(data));

@@ -4,6 +4,8 @@ using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 using Walrus.Security;
 

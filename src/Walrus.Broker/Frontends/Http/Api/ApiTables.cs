@@ -3,7 +3,7 @@ using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 using Walrus.Security;
 

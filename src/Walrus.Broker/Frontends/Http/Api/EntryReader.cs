@@ -3,6 +3,8 @@ using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Schemas;
 using Walrus.Storage;
 

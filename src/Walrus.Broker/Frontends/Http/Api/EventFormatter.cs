@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 

@@ -2,6 +2,7 @@ using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 

@@ -1,6 +1,6 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Http.Monitoring;

@@ -7,7 +7,7 @@ using Walrus.Broker.Frontends.Http.Api;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Frontends.Http.Registry;
 

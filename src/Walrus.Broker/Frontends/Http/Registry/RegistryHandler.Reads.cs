@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using static Walrus.Broker.Frontends.Http.Registry.RegistryDocuments;
 
 namespace Walrus.Broker.Frontends.Http.Registry;

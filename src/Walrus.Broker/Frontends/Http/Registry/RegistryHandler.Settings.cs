@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Security;
 using static Walrus.Broker.Frontends.Http.Registry.RegistryDocuments;
 

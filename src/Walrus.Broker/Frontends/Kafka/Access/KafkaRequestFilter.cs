@@ -1,4 +1,5 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Security;
 using ScheduleNames = Walrus.Protocol.ScheduleNames;

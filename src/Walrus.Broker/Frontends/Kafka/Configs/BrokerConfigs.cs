@@ -1,6 +1,6 @@
 using System.Globalization;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Security;
 

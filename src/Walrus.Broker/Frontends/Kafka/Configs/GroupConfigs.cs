@@ -1,8 +1,9 @@
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Configs;

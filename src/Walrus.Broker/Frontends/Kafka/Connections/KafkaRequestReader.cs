@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
 using Walrus.Broker.Telemetry;
 using Walrus.Kafka;

@@ -2,6 +2,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Fetching;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Fetching;

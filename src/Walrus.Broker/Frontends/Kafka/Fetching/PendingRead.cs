@@ -1,5 +1,5 @@
-using Walrus.Broker.Memory;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 

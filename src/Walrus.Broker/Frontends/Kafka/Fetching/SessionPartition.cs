@@ -1,7 +1,7 @@
 using Walrus.Broker.Frontends.Kafka.Records;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Storage;
 

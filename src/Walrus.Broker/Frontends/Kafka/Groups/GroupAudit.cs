@@ -1,5 +1,6 @@
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Security;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Kafka.Coordination;
 using Walrus.Kafka.Groups;
@@ -79,7 +80,7 @@ internal sealed class GroupAudit(KafkaContext context)
 
     private (string, string?)[] OffsetsOf(GroupTable table, string name)
     {
-        Cluster.ClusterMetadata state = context.View.State;
+        ClusterMetadata state = context.View.State;
         return
         [
             .. from position in table.PositionsOf(name)

@@ -1,8 +1,7 @@
 using Walrus.Broker.Frontends.Kafka.Relaying;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
 using Walrus.Kafka.Transactions;

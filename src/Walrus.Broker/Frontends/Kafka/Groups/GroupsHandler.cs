@@ -1,7 +1,8 @@
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using GroupTable = Walrus.Kafka.Groups.GroupTable;
 

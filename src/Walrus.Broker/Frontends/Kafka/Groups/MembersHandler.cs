@@ -1,4 +1,4 @@
-using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;

@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;

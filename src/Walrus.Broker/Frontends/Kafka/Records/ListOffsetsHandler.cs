@@ -1,6 +1,7 @@
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Storage;
 

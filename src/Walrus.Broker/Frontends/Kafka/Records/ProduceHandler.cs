@@ -2,6 +2,8 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Storage;
 

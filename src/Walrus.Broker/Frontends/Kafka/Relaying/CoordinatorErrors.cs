@@ -1,4 +1,3 @@
-using Walrus.Cluster;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Relaying;

@@ -1,7 +1,7 @@
 using Walrus.Broker.Frontends.Kafka.Topics;
-using Walrus.Broker.Node.Coordinators;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Relaying;

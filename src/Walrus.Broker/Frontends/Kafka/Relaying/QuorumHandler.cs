@@ -1,6 +1,7 @@
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus.Runtime;
 using Walrus.Kafka;
 

@@ -1,6 +1,6 @@
 using Walrus.Broker.Memory;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Security;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka;
 using Walrus.Security;
 

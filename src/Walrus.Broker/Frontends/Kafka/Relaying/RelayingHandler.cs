@@ -1,8 +1,10 @@
 using System.Buffers;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Kafka.Librdkafka;
-using Walrus.Broker.Node.Coordinators;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Relaying;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
 using Walrus.Kafka;
 using Walrus.Protocol;
 

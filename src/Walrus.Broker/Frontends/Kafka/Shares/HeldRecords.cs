@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Cluster;
+using Walrus.Cluster.Queues;
 
 namespace Walrus.Broker.Frontends.Kafka.Shares;
 

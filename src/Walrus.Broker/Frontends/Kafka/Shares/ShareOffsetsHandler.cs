@@ -1,6 +1,6 @@
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 using Walrus.Protocol;
 using Walrus.Security;

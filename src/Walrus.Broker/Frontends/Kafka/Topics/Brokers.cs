@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;

@@ -1,5 +1,5 @@
-using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
@@ -9,6 +9,9 @@ namespace Walrus.Broker.Frontends.Kafka.Topics;
 /// </summary>
 internal static class JoiningNodes
 {
+    /// <summary>Below the 30 s after which Kafka's clients give a request up.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
+
     /// <summary>
     /// Waits until the named nodes, and enough nodes for the replication factor, have joined. After the time limit, the request's own
     /// validation reports the problem.
@@ -23,7 +26,7 @@ internal static class JoiningNodes
 
         _ = await context.Topics.TryCatchUpAsync();
         long began = context.Time.GetTimestamp();
-        while (IsAwaited(context.View.State) && context.Time.GetElapsedTime(began) < TopicPlacer.PlacementWaitMax
+        while (IsAwaited(context.View.State) && context.Time.GetElapsedTime(began) < WaitMax
             && !stopWaiting.IsCancellationRequested)
         {
             await Task.Delay(ClusterTimeouts.PlacementPause, context.Time, CancellationToken.None);

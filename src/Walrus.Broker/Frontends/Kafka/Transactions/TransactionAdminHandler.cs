@@ -1,5 +1,6 @@
-using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
+using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;

@@ -1,7 +1,6 @@
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
+using Walrus.Cluster.Coordinators;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
 

@@ -6,6 +6,7 @@ using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Node.Membership;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Protocol;

@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using System.Text;
 using Walrus.Broker.Node.Clustering;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Schedules;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;

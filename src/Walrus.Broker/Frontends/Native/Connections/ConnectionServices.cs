@@ -2,7 +2,7 @@ using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Connections;

@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
 using Walrus.Broker.Frontends.Native.Commands;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
 using Walrus.Broker.Security;
 using Walrus.Broker.Telemetry;

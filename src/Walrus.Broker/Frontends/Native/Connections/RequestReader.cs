@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Walrus.Broker.Frontends.Native.Commands;
-using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
 using Walrus.Broker.Security;
 using Walrus.Protocol;

@@ -1,5 +1,4 @@
 using Walrus.Broker.Frontends.Native.Commands;
-using Walrus.Broker.Memory;
 
 namespace Walrus.Broker.Frontends.Native.Connections;
 

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster.Replication;
 

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication;

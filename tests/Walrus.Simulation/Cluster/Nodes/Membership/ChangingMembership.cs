@@ -6,6 +6,7 @@ using Walrus.Broker.Node.Joining;
 using Walrus.Broker.Node.Links;
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;

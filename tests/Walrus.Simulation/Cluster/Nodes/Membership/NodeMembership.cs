@@ -1,4 +1,4 @@
-using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;
