@@ -15,6 +15,11 @@ jobs:
   audit:
     uses: ./.github/workflows/audit.yml
 
+  lanes:
+    uses: ./.github/workflows/lanes.yml
+    with:
+      lanes: proof platforms
+
   archives:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -42,7 +47,7 @@ jobs:
 
   # Each architecture builds on its own runner, because .NET does not support qemu.
   image:
-    needs: [audit, archives]
+    needs: [audit, lanes, archives]
     strategy:
       matrix:
         include:
