@@ -80,6 +80,10 @@ internal static class NodeIncidents
         static async cluster =>
         {
             await cluster.RunAsync("topics create archive remote.storage.enable=true segment.ms=1000");
+
+            // Until the cluster has claimed the store, only its leader would fail.
+            await cluster.RunAsync("put archive first");
+            await Wait.UntilAsync(async () => (await cluster.StatusAsync()).Tier is { Objects: > 0 });
             Directory.Move(cluster.Tier, $"{cluster.Tier}.away");
             await File.WriteAllTextAsync(cluster.Tier, "not a directory");
             await cluster.RunAsync("put archive record");

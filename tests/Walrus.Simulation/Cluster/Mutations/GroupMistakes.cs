@@ -38,6 +38,8 @@ internal sealed class AcknowledgesAllBefore : Mistake
 /// <summary>A snapshot omits the acknowledgements above a group's position.</summary>
 internal sealed class ForgetsWhatIsDoneAhead : Mistake
 {
+    public override bool CanShowIn(ClusterPlan plan) => plan.HasGroups;
+
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
         new GroupRecordsInFront(right, static record =>
             record is QueuesPiece piece

@@ -109,7 +109,7 @@ internal static class MistakeList
         [nameof(GoesOnWhenRemoved)] = 16,
         [nameof(RemovesWhatIsInUse)] = 16,
         [nameof(MovesOneCopyTooMany)] = 16,
-        [nameof(ForgetsWhatIsDoneAhead)] = 454,
+        [nameof(ForgetsWhatIsDoneAhead)] = 363,
         [nameof(ShowsWhatIsNotCommitted)] = 72,
         [nameof(LeavesDamageAlone)] = 114,
         [nameof(TakesDamageForTheEnd)] = 114,
