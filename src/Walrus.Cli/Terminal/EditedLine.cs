@@ -41,6 +41,12 @@ internal sealed class EditedLine(LineEditorOptions options)
         }
 
         _completion = null;
+        if (key.Modifiers == ConsoleModifiers.Alt)
+        {
+            Caret = key.Key switch { ConsoleKey.B => PreviousWord, ConsoleKey.F => NextWord, _ => Caret };
+            return null;
+        }
+
         var isControl = key.Modifiers == ConsoleModifiers.Control;
         switch (key.Key, isControl)
         {
@@ -134,6 +140,10 @@ internal sealed class EditedLine(LineEditorOptions options)
         {
             Replace(start, Caret, words[next]);
             _completion = (start, words, (next + 1) % words.Count);
+        }
+        else if (Text[..wordStart].Split(' ', StringSplitOptions.RemoveEmptyEntries).Length >= 2)
+        {
+            Replace(Caret, Caret, "\t"); // After a command and its topic, it can be part of a pasted payload.
         }
     }
 }

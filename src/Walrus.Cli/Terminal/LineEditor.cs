@@ -52,8 +52,9 @@ internal sealed class LineEditor(IAnsiConsole terminal, LineEditorOptions option
     {
         // Writing to the last column would wrap.
         var cells = terminal.Profile.Width - options.Prompt.Length - 1;
-        var before = Fit(line.Text[..line.Caret], cells, keepsEnd: true);
-        var after = Fit(line.Text[line.Caret..], cells - before.GetCellWidth(), keepsEnd: false);
+        var shown = line.Text.Replace('\t', ' ');
+        var before = Fit(shown[..line.Caret], cells, keepsEnd: true);
+        var after = Fit(shown[line.Caret..], cells - before.GetCellWidth(), keepsEnd: false);
 
         // Repeating the start places the cursor.
         Write($"\r{_prompt}{before}{after}{EraseRest}\r{_prompt}{before}");

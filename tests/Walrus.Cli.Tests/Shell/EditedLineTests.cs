@@ -28,6 +28,7 @@ public sealed class EditedLineTests
     [InlineData("get or", "Tab,Tab", "get orders.dead|")]
     [InlineData("get or", "Tab,Tab,Tab", "get orders|")]
     [InlineData("get x", "Tab,Escape,F1,^G", "get x|")]
+    [InlineData("put logs a", "Tab", "put logs a\t|")]
     public void Keys_AfterTyping_EditTheLine(string typed, string keys, string expected)
     {
         Type(typed);
@@ -54,6 +55,16 @@ public sealed class EditedLineTests
         _line.Press(new ConsoleKeyInfo('@', ConsoleKey.Q, shift: false, alt: true, control: true));
 
         _line.Text.ShouldBe("@");
+    }
+
+    [Fact]
+    public void Letter_TypedWithAlt_MovesByAWordAndIsNotInserted()
+    {
+        Type("put logs");
+
+        _line.Press(new ConsoleKeyInfo('b', ConsoleKey.B, shift: false, alt: true, control: false));
+
+        (_line.Text, _line.Caret).ShouldBe(("put logs", 4));
     }
 
     private void Type(string text)
