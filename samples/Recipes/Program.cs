@@ -5,6 +5,7 @@ Dictionary<string, Func<Task>> recipes = new(StringComparer.OrdinalIgnoreCase)
 {
     [nameof(Queues)] = Queues.RunAsync,
     [nameof(Events)] = Events.RunAsync,
+    [nameof(Renaming)] = Renaming.RunAsync,
     [nameof(Transactions)] = Transactions.RunAsync,
     [nameof(Schemas)] = Schemas.RunAsync,
     [nameof(AvroValues)] = AvroValues.RunAsync,

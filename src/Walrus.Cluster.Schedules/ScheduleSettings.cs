@@ -9,7 +9,7 @@ internal sealed record ScheduleSettings(TopicName Target, long DelayMs, long Del
 {
     public const long DelayMaxMsDefault = 7 * TimeSpan.MillisecondsPerDay;
     public const long RetentionMsDefault = TimeSpan.MillisecondsPerHour;
-    public const long DurationMsMax = 366 * TimeSpan.MillisecondsPerDay;
+    public const long DurationMsMax = ScheduleNames.DurationMsMax;
 
     /// <summary>Returns null for any other topic.</summary>
     public static ScheduleSettings? Of(TopicConfiguration topic) => topic.Extra.ScheduleTarget is not { } target ? null : new(

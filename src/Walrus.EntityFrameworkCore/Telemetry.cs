@@ -41,8 +41,8 @@ internal static partial class Telemetry
     [LoggerMessage(
         5,
         LogLevel.Warning,
-        "A scope ended with an unsaved record for {Topic} in the outbox of {Context}, so it is not published. "
-            + "Call SaveChanges on the scope's context, or GetOutbox on the context that you save.")]
+        "A context ended with an unsaved record for {Topic} in the outbox of {Context}, so it is not published. "
+            + "Call SaveChanges on that context, or GetOutbox on the context that you save.")]
     public static partial void RecordNotSaved(this ILogger log, string context, string topic);
 
     [LoggerMessage(

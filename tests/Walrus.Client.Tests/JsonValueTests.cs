@@ -11,8 +11,7 @@ namespace Walrus.Client.Tests;
 /// <summary>A value is serialized whole, or the call throws. Each test runs with reflection and with generated metadata.</summary>
 public abstract partial class JsonValueTests(JsonSerializerContext? context)
 {
-    private readonly RecordSerializers _serializers =
-        new(new(JsonSerializerDefaults.Web) { TypeInfoResolver = context }, new Dictionary<Type, CustomSerializer>());
+    private readonly JsonValues _values = new(context);
 
     private interface IHas
     {
@@ -106,23 +105,24 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     }
 
     [Fact]
-    public async Task Interface_ImplementedExplicitly_IsStoredWholeOrThrows()
+    public async Task Value_DeclaredAsAnInterface_IsStoredAsItsOwnTypeOrThrows()
     {
-        (await WriteAsync<IHas>(new Explicit(3))).ShouldBe("""{"v":3}""");
-        (await WriteAsync<IHas>(new TwoValues(3, "o"))).ShouldBe("""{"v":3,"other":"o"}""");
+        (await WriteAsync<IHas>(new TwoValues(4, "o"))).ShouldBe("""{"v":4,"other":"o"}""");
+        (await WriteAsync<IHas>(new ExplicitAndMore("o"))).ShouldBe("""{"other":"o"}""");
         (await WriteAsync<IDescribed>(new Described(1))).ShouldBe("""{"z":1}""");
 
-        await ShouldLoseAsync<IHas>(new ExplicitAndMore("o"), "IHas.V");
-        await ShouldLoseAsync<IHas>(new TwoValues(4, "o"), "TwoValues.V hides IHas.V");
+        await ShouldLoseAsync<IHas>(new Explicit(3), "no public members");
     }
 
     [Fact]
     public async Task Member_ThatHidesAnotherValue_Throws()
     {
-        await ShouldLoseAsync(new Envelope<Animal>(new Hider { Name = "new" }), "Hider.Name hides Animal.Name");
-        await ShouldLoseAsync<Animal>(new Hider { Name = "new" }, "Hider.Name hides Animal.Name");
+        Hider hider = new() { Name = "new" };
+        ((Animal)hider).Name = "old";
 
-        (await WriteAsync(new Envelope<Animal>(new Proxy { Name = "n" }))).ShouldBe("""{"body":{"name":"n"}}""");
+        await ShouldLoseAsync<Animal>(hider, "Hider.Name hides Animal.Name");
+        await ShouldLoseAsync(new Envelope<Hider>(hider), "Hider.Name hides Animal.Name");
+        await ShouldLoseAsync(new Envelope<Animal>(new Proxy { Name = "n" }), "JsonDerivedType(typeof(Proxy)");
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     public async Task Collection_WithOnlyItems_IsStored()
     {
         (await WriteAsync(new Totalled { 1, 2 })).ShouldBe("[1,2]");
-        (await WriteAsync(new Wrapper([1, 2]))).ShouldBe("[1,2]");
+        (await WriteAsync<IEnumerable<int>>(new Wrapper([1, 2]))).ShouldBe("[1,2]");
         (await WriteAsync(ImmutableArray.Create(1, 2))).ShouldBe("[1,2]");
         (await WriteAsync(CountTo(2))).ShouldBe("[1,2]");
         (await WriteAsync<IEnumerable<int>>(CountTo(2).GroupBy(static _ => 0).Single())).ShouldBe("[1,2]");
@@ -171,6 +171,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
 
         (read.Private, read.GetOnly, read.Field).ShouldBe((7, 7, 7));
         read.Items.ShouldBe([0, 7]);
+        (await _values.ReadAsync<Guarded>("""{"part":{"v":1},"private":2}""")).Private.ShouldBe(2);
     }
 
     [Fact]
@@ -181,7 +182,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
 
         (await WriteAsync(twin)).ShouldBe(Json);
         (await WriteAsync<object>(twin)).ShouldBe(Json);
-        (await WriteAsync(new Envelope<object>(twin))).ShouldBe($$"""{"body":{{Json}}}""");
+        (await WriteAsync(new Envelope<Twin>(twin))).ShouldBe($$"""{"body":{{Json}}}""");
         (Twin read, int number) = await RoundTripAsync((twin, 1));
         (read.Name, read.age, number).ShouldBe(("x", 3, 1));
         (await RoundTripAsync<INamed>(new NamedTwin { name = "x" })).ShouldBeOfType<NamedTwin>().Name.ShouldBe("x");
@@ -197,11 +198,9 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
         (await RoundTripAsync(job)).Tries.ShouldBe(2);
     }
 
-    private async Task<string> WriteAsync<T>(T value) =>
-        Encoding.UTF8.GetString((await _serializers.For<T>().SerializeAsync(value, default, CancellationToken.None)).Span);
+    private Task<string> WriteAsync<T>(T value) => _values.WriteAsync(value);
 
-    private async Task<T> RoundTripAsync<T>(T value) =>
-        await _serializers.For<T>().DeserializeAsync(Encoding.UTF8.GetBytes(await WriteAsync(value)), default, CancellationToken.None);
+    private Task<T> RoundTripAsync<T>(T value) => _values.RoundTripAsync(value);
 
     private async Task ShouldLoseAsync<T>(T value, string term) =>
         (await Should.ThrowAsync<InvalidOperationException>(() => WriteAsync(value))).Message.ShouldContain(term);
@@ -358,7 +357,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
         public List<int> Items { get; } = [0];
 
         // It cannot be deserialized, so reading must skip it.
-        public IHas Part { get; } = new Explicit(1);
+        public IHas? Part { get; }
 
         public static Guarded Of(int value) => new(value) { Private = value, Items = { value } };
     }

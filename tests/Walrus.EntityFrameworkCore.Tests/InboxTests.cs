@@ -9,7 +9,33 @@ using Walrus.Protocol;
 
 namespace Walrus.EntityFrameworkCore.Tests;
 
-public sealed class SqliteInboxTests(SqliteDatabases databases) : InboxTests(databases), IClassFixture<SqliteDatabases>;
+public sealed class SqliteInboxTests(SqliteDatabases databases) : InboxTests(databases), IClassFixture<SqliteDatabases>
+{
+    /// <summary>A second writer gives up after 1 s here. All handlers together need much longer.</summary>
+    [Fact]
+    public async Task Records_ThatWaitForTheOnlyWriter_UseNoAttempt()
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartAsync(configure: static walrus => walrus
+            .AddQueueHandler<string, Shop.Handler>("orders", "billing", Configure)
+            .AddQueueHandler<string, Shop.Handler>("orders", "shipping", Configure)
+            .Services.ConfigureDbContext<ShopContext>(options => options.UseSqlite(sqlite => sqlite.CommandTimeout(1))));
+        int lastAttempt = 0;
+        shop.Script = (record, _) =>
+        {
+            lastAttempt = Math.Max(lastAttempt, record.DeliveryCount);
+            return Task.Delay(TimeSpan.FromMilliseconds(400), TimeProvider.System);
+        };
+
+        await app.Producer.ProduceBatchAsync("orders", Enumerable.Range(0, 5).Select(static number => Record($"{number}", "herrings")));
+
+        await shop.NotesAsync("billing");
+        (await shop.NotesAsync("shipping")).Count.ShouldBe(10);
+        lastAttempt.ShouldBe(1);
+
+        static void Configure(QueueOptions queue) => queue.UseInbox<ShopContext>().Concurrency = 8;
+    }
+}
 
 public abstract class InboxTests(IDatabases databases)
 {

@@ -63,6 +63,25 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
     }
 
     [Fact]
+    public async Task TransactionScope_ThatCompletesWithAnUnsavedRecord_IsAborted()
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartAsync();
+
+        Task saving = app.RunInStrategyAsync(static async (db, _) =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            db.Notes.Add(new Note("herrings"));
+            await db.SaveChangesAsync();
+            db.GetOutbox().Add("orders", "7", "herrings");
+            scope.Complete();
+        });
+
+        (await Should.ThrowAsync<TransactionAbortedException>(saving)).InnerException!.Message.ShouldMention("orders", "SaveChanges");
+        (await shop.QueryAsync(static db => db.Notes.AnyAsync())).ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task Save_ThatIsRetriedAfterACommitWithALostResponse_IsHandledOnce()
     {
         await using Shop shop = await CreateShopAsync();
@@ -120,6 +139,7 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
 
     private sealed class HiLoContext(DbContextOptions<HiLoContext> options) : DbContext(options)
     {
-        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.UseHiLo().AddWalrusTables();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            NpgsqlModelBuilderExtensions.UseHiLo(modelBuilder).AddWalrusTables();
     }
 }

@@ -1,4 +1,6 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata.Builders;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -64,6 +66,15 @@ public sealed class SetupTests
     }
 
     [Fact]
+    public void Table_WithANamingConventionAndAnAuditColumn_KeepsItsReleasedColumn()
+    {
+        DbContextOptionsBuilder<AuditedContext> options = new();
+        using AuditedContext db = new(options.UseSqlite("Data Source=:memory:").Options);
+
+        db.Database.GenerateCreateScript().ShouldMention("\"createdat\" INTEGER", "_createdat\" TEXT");
+    }
+
+    [Fact]
     public async Task Inbox_WithoutAHost_IsRejected()
     {
         await using WalrusConnection walrus = new(UnusedAddress);
@@ -80,6 +91,22 @@ public sealed class SetupTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         configure(builder.Services.AddWalrus(UnusedAddress));
         return builder.Build();
+    }
+
+    private sealed class AuditedContext(DbContextOptions<AuditedContext> options) : DbContext(options)
+    {
+        protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
+            configurationBuilder.Conventions.Add(static _ => new LowerCaseColumns());
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.AddWalrusTables().Entity<OutboxRecord>().Property<DateTime>("CreatedAt");
+    }
+
+    private sealed class LowerCaseColumns : IPropertyAddedConvention
+    {
+        public void ProcessPropertyAdded(
+            IConventionPropertyBuilder propertyBuilder, IConventionContext<IConventionPropertyBuilder> context) =>
+            propertyBuilder.HasColumnName(propertyBuilder.Metadata.Name.ToLowerInvariant());
     }
 
     private sealed class EmptyContext(DbContextOptions<EmptyContext> options) : DbContext(options);

@@ -18,6 +18,7 @@ public sealed class RecipeTests : IDisposable
     [InlineData("testing", "Grants")]
     [InlineData("outbox", "Database")]
     [InlineData("dotnet-client", "Events")]
+    [InlineData("changing-events", "Renaming")]
     [InlineData("../src/Walrus.Durable/README", "Outbox")]
     public async Task Program_OfAPage_PrintsWhatThePageShows(string page, string recipe)
     {

@@ -138,7 +138,7 @@ public sealed class SampleTests : IDisposable
             using IHost host = builder.Build();
             await host.StartAsync();
             IRecordProducer producer = host.Services.GetRequiredService<IRecordProducer>();
-            await producer.ProduceAsync("orders", "7", new Placed("herrings"));
+            await producer.ProduceAsync("orders", "7", new Placed("herrings") { Extras = { "salt" } }.ShipTo(new("Oslo")));
             await producer.ProduceAsync<OrderEvent>("orders", "7", new Shipped("by sea"));
             await producer.ProduceAsync<OrderEvent>("orders", "7", new Paid(12));
             await host.WaitForShutdownAsync();
@@ -147,7 +147,13 @@ public sealed class SampleTests : IDisposable
             [JsonDerivedType(typeof(Paid), "paid")]
             [JsonDerivedType(typeof(Shipped), "shipped")]
             abstract record OrderEvent;
-            record Placed(string Item) : OrderEvent;
+            record Placed(string Item) : OrderEvent
+            {
+                public List<string> Extras { get; } = [];
+                public Address? Address { get; private set; }
+                public Placed ShipTo(Address address) => this with { Address = address };
+            }
+            record Address(string City);
             record Paid(int Amount) : OrderEvent;
             record Shipped(string Route) : OrderEvent;
 
@@ -156,7 +162,8 @@ public sealed class SampleTests : IDisposable
 
             class Billing(IHostApplicationLifetime lifetime) : IRecordHandler<Placed>, IRecordHandler<Paid>
             {
-                public Task HandleAsync(QueueRecord<Placed> record, CancellationToken _) => Console.Out.WriteLineAsync(record.Value.Item);
+                public Task HandleAsync(QueueRecord<Placed> record, CancellationToken _) =>
+                    Console.Out.WriteLineAsync($"{record.Value.Item} with {record.Value.Extras[0]} to {record.Value.Address?.City}");
 
                 public async Task HandleAsync(QueueRecord<Paid> record, CancellationToken _)
                 {
@@ -167,7 +174,7 @@ public sealed class SampleTests : IDisposable
             """);
         await using ChildProcess broker = await _sandbox.StartBrokerAsync();
 
-        (await _sandbox.RunAsync(program, _sandbox.ClientAddress)).ShouldBe(new Finished(0, "herrings\n12\n", ""));
+        (await _sandbox.RunAsync(program, _sandbox.ClientAddress)).ShouldBe(new Finished(0, "herrings with salt to Oslo\n12\n", ""));
     }
 
     private async Task<string> PublishNativeAsync(string source)

@@ -48,6 +48,13 @@ internal static partial class ConsumerLog
             + "their locks expire")]
     public static partial void StoppedUnconfirmed(this ILogger log, string topic, string group);
 
+    [LoggerMessage(
+        40,
+        LogLevel.Warning,
+        "The consumer of {Topic} in group {Group} has lost its lock of partition {Partition}, offset {Offset}, and cancels the handler. "
+            + "Another instance may run the record")]
+    public static partial void LockLost(this ILogger log, string topic, string group, int partition, long offset);
+
     [LoggerMessage(38, LogLevel.Warning, "A cancellation callback of a handler for topic {Topic}, group {Group} has failed")]
     public static partial void CallbackFailed(this ILogger log, string topic, string group, Exception failure);
 

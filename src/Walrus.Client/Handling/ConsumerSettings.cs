@@ -20,6 +20,8 @@ internal sealed record ConsumerSettings(string Topic, string Group, int Concurre
 
     public bool SkipsUnhandledTypes { get; init; }
 
+    public bool SkipsUnknownTypes { get; init; }
+
     public bool DropsFailedRecords { get; init; }
 
     /// <summary>Null without a host.</summary>

@@ -8,6 +8,7 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGat
     private readonly Lock _gate = new();
     private readonly PrefetchWindow _window = new(concurrency, maxPrefetch);
     private readonly HashSet<HeldRecord> _locked = [];
+    private readonly HashSet<HeldRecord> _lost = [];
     private TaskCompletionSource? _freed;
     private Task _renewal = Task.CompletedTask;
     private int _count;
@@ -66,6 +67,7 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGat
         lock (_gate)
         {
             _locked.ExceptWith(records);
+            _lost.ExceptWith(records);
             _count -= records.Count;
             _bytes -= records.Sum(BytesOf);
             _freed?.TrySetResult();
@@ -82,7 +84,7 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGat
     {
         lock (_gate)
         {
-            return _locked.Contains(record);
+            return _locked.Contains(record) && !record.Cancellation.IsCancellationRequested;
         }
     }
 
@@ -110,7 +112,7 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGat
         lock (_gate)
         {
             locked = [.. _locked];
-            _renewal = done.Task;
+            _renewal = _renewal.IsCompleted ? done.Task : Task.WhenAll(_renewal, done.Task);
         }
 
         try
@@ -118,13 +120,28 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGat
             List<HeldRecord> lost = await renew(locked).ConfigureAwait(false);
             lock (_gate)
             {
-                _locked.ExceptWith(lost);
+                _lost.UnionWith(lost.Where(_locked.Remove));
             }
         }
         finally
         {
             done.SetResult();
         }
+    }
+
+    /// <summary>
+    /// Returns the records that another consumer may have by now, because their locks have ended or could not be renewed in time. A record
+    /// that the broker has delivered to this consumer again is still safe.
+    /// </summary>
+    public HeldRecord[] FindUnlocked(TimeProvider time, TimeSpan lockDuration)
+    {
+        lock (_gate)
+        {
+            HashSet<(int, long)> safe = [.. _locked.Where(one => time.GetElapsedTime(one.LockedAt) < lockDuration).Select(PositionOf)];
+            return [.. _locked.Concat(_lost).Where(one => !one.Cancellation.IsCancellationRequested && !safe.Contains(PositionOf(one)))];
+        }
+
+        static (int, long) PositionOf(HeldRecord record) => (record.Delivery.Partition, record.Delivery.Offset);
     }
 
     /// <summary>Completes when no renewal can change the record's lock any more.</summary>

@@ -43,8 +43,14 @@ internal sealed class HostedQueue(string topic, string group)
 
             Task running = inbox is null
                 ? connection.Queues.RunAsync(hosted, options, router, stopping)
-                : inbox.RunAsync(() => connection.Queues.RunAsync(hosted, options, AcceptOnlyOnReturn(router), stopping), stopping);
+                : inbox.RunAsync(ConsumeForInboxAsync, stopping);
             await running.ConfigureAwait(false);
+
+            Task ConsumeForInboxAsync(int concurrencyMax)
+            {
+                ConsumerSettings limited = hosted with { Concurrency = Math.Min(hosted.Concurrency, concurrencyMax) };
+                return connection.Queues.RunAsync(limited, options, AcceptOnlyOnReturn(router), stopping);
+            }
         });
     }
 

@@ -31,6 +31,7 @@ internal static class OptionsBinding
         [nameof(options.DeadLetterTopic)] = key => options.DeadLetterTopic = key.Value,
         [nameof(options.DropFailedRecords)] = key => options.DropFailedRecords = Flag(key),
         [nameof(options.SkipUnhandledTypes)] = key => options.SkipUnhandledTypes = Flag(key),
+        [nameof(options.SkipUnknownTypes)] = key => options.SkipUnknownTypes = Flag(key),
         [nameof(options.HandlerTimeout)] = key => options.HandlerTimeout = Duration(key),
         [nameof(options.LockDuration)] = key => options.LockDuration = Duration(key),
         [nameof(options.MaxPrefetch)] = key => options.MaxPrefetch = Number(key),

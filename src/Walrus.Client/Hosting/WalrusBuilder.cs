@@ -21,8 +21,7 @@ public sealed class WalrusBuilder
 
     /// <summary>Runs a handler on a queue for as long as the host runs.</summary>
     /// <remarks>
-    /// A topic and group can have one handler for each type that a common base type lists with <c>[JsonDerivedType]</c>. These handlers
-    /// share one queue, its options and its key order.
+    /// A topic and group can have one handler for each type. These handlers share one queue, its options and its key order.
     /// </remarks>
     /// <typeparam name="TValue">The type of the records' values.</typeparam>
     /// <typeparam name="THandler">The handler. It is registered as scoped, unless it is already registered.</typeparam>

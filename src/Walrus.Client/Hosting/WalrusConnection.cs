@@ -10,11 +10,12 @@ namespace Walrus.Client;
 public sealed class WalrusConnection : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MetadataMaxAge = TimeSpan.FromMinutes(1);
 
     private readonly WalrusProducer _sender;
     private readonly RecordProducer _producer;
-    private bool _hasFlushTimedOut;
+    private volatile bool _hasFlushTimedOut;
 
     /// <summary>Creates a connection with the default options. See <see cref="WalrusOptions.ConnectionString"/>.</summary>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>
@@ -26,9 +27,15 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
     /// <summary>Creates a connection.</summary>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     public WalrusConnection(WalrusOptions options)
+        : this(options, failsWhileOffline: false)
+    {
+    }
+
+    internal WalrusConnection(WalrusOptions options, bool failsWhileOffline)
     {
         ArgumentNullException.ThrowIfNull(options);
         (WalrusClientOptions client, WalrusProducerOptions producer) = options.Snapshot();
+        producer.FailsWhileOffline = failsWhileOffline;
         RecordSerializers serializers = new(options.Json, options.Serializers);
         bool creates = options.CreateTopics;
         Log = options.LoggerFactory?.CreateLogger(typeof(WalrusClient).FullName!) ?? NullLogger.Instance;
@@ -37,7 +44,7 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
         _sender = new WalrusProducer(producer, new(FindTopicAsync, MetadataMaxAge));
         _producer = new RecordProducer(_sender, serializers, schedules, options.TimeProvider);
         Queues = new QueueConsumer(Admin, serializers, creates, Log);
-        Reader = new RecordReader(Admin, serializers, creates);
+        Reader = new RecordReader(Admin, serializers, creates, Log);
 
         Task<TopicState> FindTopicAsync(WalrusClient server, string topic, CancellationToken stop) =>
             RecordProducer.FindTopicAsync(server, topic, creates && !schedules.IsSchedule(topic), stop);
@@ -78,6 +85,18 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
         await Admin.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Closes the producer once a record has waited for 10 seconds, so that an outage cannot hold up a shutdown.</summary>
+    internal async Task CloseProducerWhenStalledAsync(CancellationToken stopped)
+    {
+        while (!_hasFlushTimedOut)
+        {
+            await Task.Delay(StallCheckInterval, Admin.Time, stopped).ConfigureAwait(false);
+            await FlushAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+
+        await _sender.DisposeAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Waits for the records in flight at shutdown. After one timeout, it does not wait again.</summary>
     internal async Task FlushAsync(CancellationToken cancellationToken)
     {
@@ -89,6 +108,9 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
         using CancellationTokenSource timeout = new(FlushTimeout, Admin.Time);
         Task flushing = _producer.FlushAsync(timeout.Token).WaitAsync(cancellationToken);
         await flushing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _hasFlushTimedOut = flushing.IsCanceled;
+        if (flushing.IsCanceled)
+        {
+            _hasFlushTimedOut = true;
+        }
     }
 }

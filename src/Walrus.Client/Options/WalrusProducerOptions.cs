@@ -51,6 +51,9 @@ internal sealed class WalrusProducerOptions
     /// <summary>Exempts a record that the broker rejects for its own fault from <see cref="StopAtFailure"/>.</summary>
     internal bool SkipsInvalidRecords { get; set; }
 
+    /// <summary>Fails the records of an offline partition at once, for a caller that keeps them elsewhere.</summary>
+    internal bool FailsWhileOffline { get; set; }
+
     /// <summary>As <see cref="WalrusClientOptions.Security"/>.</summary>
     public ClientSecurity Security { get; set; } = ClientSecurity.None;
 

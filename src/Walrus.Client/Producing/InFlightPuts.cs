@@ -52,6 +52,18 @@ internal sealed class InFlightPuts
         }
     }
 
+    /// <summary>Fails a write whose <see cref="ProducerItem.Previous"/> has failed, and returns whether it did.</summary>
+    public bool FailIfFollower(ProducerItem item)
+    {
+        if (item.Previous?.Task.Exception?.InnerException is not { } cause)
+        {
+            return false;
+        }
+
+        Fail(item, cause);
+        return true;
+    }
+
     /// <summary>Completes when all currently pending writes have completed.</summary>
     public Task FlushAsync(CancellationToken cancellationToken)
     {

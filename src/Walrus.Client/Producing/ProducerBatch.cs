@@ -94,5 +94,8 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
         puts.Complete(items, partition, offset);
     }
 
+    /// <summary>Fails and removes the entries that follow a failed one. Only for a batch without sequence numbers.</summary>
+    public void RemoveFollowers() => items.RemoveAll(puts.FailIfFollower);
+
     public void Fail(Exception cause) => items.ForEach(item => puts.Fail(item, cause));
 }

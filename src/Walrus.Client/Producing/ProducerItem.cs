@@ -18,6 +18,9 @@ internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long
     /// <summary>The approximate serialized size.</summary>
     public int Bytes { get; init; }
 
+    /// <summary>An earlier record of the same partition. If that one fails, this one is not sent.</summary>
+    public ProducerItem? Previous { get; set; }
+
     /// <summary>This record's generation: the records sent between two flush calls. Null unless the record is pending.</summary>
     public FlushGeneration? Round { get; set; }
 }

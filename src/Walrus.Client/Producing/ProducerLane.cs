@@ -14,20 +14,25 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     private readonly List<ProducerBatch> _window = [];
     private readonly ProducerSequence _sequence = new();
     private readonly BatchSizeLimit _batchLimit = new(context.Options.BatchBytes, context.Options.TimeProvider);
+    private readonly PartitionOutage _outage = new(context.Options.TimeProvider);
+    private long _attemptedAt;
     private TaskCompletionSource _added = New();
     private int _inFlightMax = ProducerLimits.BatchesInFlightMax;
     private bool _isRunning;
     private int _failures;
     private Exception? _stoppedBy;
 
+    private Exception? OfflineFailure => context.Options.FailsWhileOffline ? _outage.Cause : null;
+
     /// <summary>Enqueues an entry. The order of calls determines the order in the partition.</summary>
     public void Add(ProducerItem item)
     {
         lock (_gate)
         {
-            if (_stoppedBy is not null)
+            // One batch at a time finds out whether an offline partition has returned.
+            if ((_stoppedBy ?? (_isRunning ? OfflineFailure : null)) is { } failure)
             {
-                context.Puts.Fail(item, _stoppedBy);
+                context.Puts.Fail(item, failure);
                 return;
             }
 
@@ -58,7 +63,9 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
                     continue;
                 }
 
+                _outage.OnFailed(end, _attemptedAt);
                 Decide(end);
+                RemoveFollowers();
                 if (end.Outcome is not (SendAttemptOutcome.Rejected or SendAttemptOutcome.InvalidRecords))
                 {
                     await context.PauseAsync(_failures++).ConfigureAwait(false);
@@ -92,9 +99,25 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             _added = New();
             while (_window.Count < ProducerLimits.BatchesInFlightMax && _waiting.Count > 0)
             {
-                _window.Add(Take());
+                ProducerBatch batch = Take();
+                batch.RemoveFollowers();
+                if (batch.Count > 0)
+                {
+                    _window.Add(batch);
+                }
             }
         }
+    }
+
+    /// <summary>A batch that keeps its sequence numbers is stored only if the failed one before it was, too.</summary>
+    private void RemoveFollowers()
+    {
+        foreach (ProducerBatch batch in _window.Where(static batch => !batch.IsNumbered))
+        {
+            batch.RemoveFollowers();
+        }
+
+        _window.RemoveAll(static batch => batch.Count == 0);
     }
 
     private ProducerBatch Take()
@@ -118,7 +141,8 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     /// </summary>
     private async Task<SendAttemptResult> SendAsync()
     {
-        WalrusClient server = context.Servers.Present(out int place);
+        WalrusClient server = context.Servers.Present(out int place, isOffline: _outage.Cause is not null);
+        _attemptedAt = context.Options.TimeProvider.GetTimestamp();
         SendAttemptResult end;
         using CancellationTokenSource round = CancellationTokenSource.CreateLinkedTokenSource(context.Stop);
         try
@@ -209,6 +233,8 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             _failures = 0; // Reset the backoff after every stored batch, because a busy partition always has more batches in flight.
             _inFlightMax = ProducerLimits.BatchesInFlightMax;
             _sequence.Stored();
+            _outage.OnStored();
+            _attemptedAt = context.Options.TimeProvider.GetTimestamp();
             batch.Complete(partition, offset);
             return new SendAttemptResult(SendAttemptOutcome.Stored);
         }
@@ -263,13 +289,18 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
         {
             FailInvalidRecord(head, end.Cause!);
         }
+        else if (OfflineFailure is { } offline)
+        {
+            GiveUp(head, offline);
+            GiveUpOthers(offline, static _ => true);
+        }
         else if (context.IsOver(head.Deadline))
         {
             string what = $"PRODUCE {topic}: not stored within {context.Options.DeliveryTimeout}; last error: {end.Cause?.Message}";
             GiveUp(
                 head,
                 new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
-            GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause));
+            GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause), context.IsOver);
         }
         else if (end.Outcome == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
         {
@@ -359,9 +390,9 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     /// After a batch has timed out, fails all other entries whose delivery deadline has passed, without trying to send each. Batches that
     /// the broker may have stored have already been removed.
     /// </summary>
-    private void GiveUpOthers(RequestTimeoutException cause)
+    private void GiveUpOthers(Exception cause, Func<long, bool> isOver)
     {
-        while (_window.Count > 0 && context.IsOver(_window[0].Deadline))
+        while (_window.Count > 0 && isOver(_window[0].Deadline))
         {
             _window[0].Fail(cause);
             _window.RemoveAt(0);
@@ -369,7 +400,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
 
         lock (_gate)
         {
-            while (_waiting.TryPeek(out ProducerItem? item) && context.IsOver(item.Deadline))
+            while (_waiting.TryPeek(out ProducerItem? item) && isOver(item.Deadline))
             {
                 context.Puts.Fail(_waiting.Dequeue(), cause);
             }

@@ -4,16 +4,25 @@ namespace Walrus.Client.Producing;
 internal sealed class ServerRing : IAsyncDisposable
 {
     private readonly Lazy<WalrusClient>[] _clients;
+    private readonly Lazy<WalrusClient>[] _spares;
     private int _present;
 
-    public ServerRing(WalrusProducerOptions options) =>
-        _clients = [.. options.Servers.Select(server => new Lazy<WalrusClient>(() => new WalrusClient(options.ClientOptions(server))))];
+    public ServerRing(WalrusProducerOptions options)
+    {
+        _clients = [.. options.Servers.Select(ClientOf)];
+        _spares = [.. options.Servers.Select(ClientOf)];
 
-    /// <summary>Returns the current server's client and index.</summary>
-    public WalrusClient Present(out int place)
+        Lazy<WalrusClient> ClientOf(ServerAddress server) => new(() => new WalrusClient(options.ClientOptions(server)));
+    }
+
+    /// <summary>
+    /// Returns the current server's client and index. Responses arrive in order, so the requests for an offline partition use a spare
+    /// connection, where they delay no others.
+    /// </summary>
+    public WalrusClient Present(out int place, bool isOffline = false)
     {
         place = Volatile.Read(ref _present);
-        return _clients[place].Value;
+        return (isOffline ? _spares : _clients)[place].Value;
     }
 
     /// <summary>Fails over from the server at index <paramref name="place"/>, unless another caller already has.</summary>
@@ -22,7 +31,7 @@ internal sealed class ServerRing : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (Lazy<WalrusClient> client in _clients)
+        foreach (Lazy<WalrusClient> client in _clients.Concat(_spares))
         {
             if (client.IsValueCreated)
             {

@@ -57,6 +57,7 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
             HandlerTimeout = options.HandlerTimeout,
             DropsFailedRecords = options.DropFailedRecords,
             SkipsUnhandledTypes = options.SkipUnhandledTypes,
+            SkipsUnknownTypes = options.SkipUnknownTypes,
         };
     }
 

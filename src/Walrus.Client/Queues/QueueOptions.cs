@@ -47,9 +47,16 @@ public sealed class QueueOptions
     public bool DropFailedRecords { get; set; }
 
     /// <summary>
-    /// Whether to accept a record that names a type without a handler, or an unknown type. Default: false, which makes it a dead letter.
+    /// Whether to accept a record of a type that the handlers' base type lists, but that has no handler. Default: false, which makes it a
+    /// dead letter.
     /// </summary>
     public bool SkipUnhandledTypes { get; set; }
+
+    /// <summary>
+    /// Whether to accept a record of a type that this version of the application does not know. During a deployment that adds a type, the
+    /// old instances then lose its records. Default: false, which retries the record like a failure.
+    /// </summary>
+    public bool SkipUnknownTypes { get; set; }
 
     /// <summary>
     /// How long a handler may run, up to 12 hours. Its token is then cancelled, and the attempt has failed. A handler that still runs after

@@ -11,9 +11,9 @@ internal sealed class TypeRouter
     private readonly IReadOnlyList<TypedHandler> _handlers;
     private readonly ConsumerSettings _settings;
     private readonly JsonTypeNames _names;
-    private readonly Type _base;
+    private readonly Type? _base;
 
-    private TypeRouter(IReadOnlyList<TypedHandler> handlers, ConsumerSettings settings, JsonTypeNames names, Type baseType)
+    private TypeRouter(IReadOnlyList<TypedHandler> handlers, ConsumerSettings settings, JsonTypeNames names, Type? baseType)
     {
         _handlers = handlers;
         _settings = settings;
@@ -29,32 +29,50 @@ internal sealed class TypeRouter
             return only.HandleAsync;
         }
 
-        if (handlers[0].Names is { } names && handlers.All(static handler => handler.Names is not null))
+        if (handlers.FirstOrDefault(static handler => handler.Names is not { Classes.Count: > 0 }) is { } nameless)
         {
-            foreach (IGrouping<Type, JsonTypeName> family in names.All.GroupBy(static named => named.Base))
-            {
-                if (handlers.All(handler => IsListed(handler.Type, family)))
-                {
-                    return new TypeRouter(handlers, settings, names.ListedBy(family.Key), family.Key).RouteAsync;
-                }
-            }
+            throw new InvalidOperationException(
+                $"Topic {settings.Topic} has several handlers in group {settings.Group}, but a record does not name the type "
+                    + $"{nameless.Type.Name}. Give each handler a class of your own that is stored as JSON, or its own group.");
         }
 
-        throw new InvalidOperationException(
-            $"Topic {settings.Topic} has handlers for {string.Join(" and ", handlers.Select(static handler => handler.Type.Name))} in "
-                + $"group {settings.Group}, but a record does not name its type. Store them as JSON, and give them a base type that lists "
-                + "each with [JsonDerivedType(typeof(TYPE), \"NAME\")].");
-
-        static bool IsListed(Type type, IGrouping<Type, JsonTypeName> family) =>
-            type.IsAssignableTo(family.Key) && family.Any(named => named.Type.IsAssignableTo(type));
+        JsonTypeNames[] all = [.. handlers.Select(static handler => handler.Names!)];
+        IEnumerable<Type> bases = all[0].All.Select(static named => named.Base).Concat(handlers.Select(static handler => handler.Type));
+        Type? baseType = bases.FirstOrDefault(one => handlers.All(handler => handler.Type.IsAssignableTo(one)));
+        JsonTypeNames names = JsonTypeNames.Join(all, baseType);
+        RequireDistinctNames(names, settings);
+        return new TypeRouter(handlers, settings, names, baseType).RouteAsync;
     }
 
     /// <summary>Decides the outcome of a record whose value no handler can take. Returns true if it is skipped.</summary>
+    /// <remarks>An unknown type gets no outcome here. It fails like a handler, so that a newer instance can get the record.</remarks>
     public static bool SkipOrReject(RecordDeserializationException invalid, HandlerDecision decision, ConsumerSettings settings)
     {
-        bool isSkipped = settings.SkipsUnhandledTypes && invalid.InnerException is UnhandledTypeException;
-        decision.TryMake(isSkipped ? new(DeliveryOutcome.Accept) : new HandlerResult(DeliveryOutcome.Reject, invalid.Message));
-        return isSkipped;
+        bool isUnknown = invalid.InnerException is UnhandledTypeException { UnknownName: not null };
+        if (isUnknown ? settings.SkipsUnknownTypes : settings.SkipsUnhandledTypes && invalid.InnerException is UnhandledTypeException)
+        {
+            decision.TryMake(DeliveryOutcome.Accept);
+            return true;
+        }
+
+        if (!isUnknown)
+        {
+            decision.TryMake(DeliveryOutcome.Reject, invalid.Message);
+        }
+
+        return false;
+    }
+
+    private static void RequireDistinctNames(JsonTypeNames names, ConsumerSettings settings)
+    {
+        IEnumerable<JsonTypeName> unlisted = names.Classes.Where(named => !names.All.Any(listed => listed.Type == named.Type));
+        ILookup<string, JsonTypeName> byName = unlisted.ToLookup(static named => named.Name, StringComparer.Ordinal);
+        if (byName.FirstOrDefault(static same => same.Count() > 1) is { } twins)
+        {
+            throw new InvalidOperationException(
+                $"Topic {settings.Topic} has handlers for {string.Join(" and ", twins.Select(static named => named.Type.FullName))} in "
+                    + $"group {settings.Group}, but both have the name '{twins.Key}'. Rename one of the classes.");
+        }
     }
 
     private Task RouteAsync(Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken)
@@ -62,39 +80,41 @@ internal sealed class TypeRouter
         TypedHandler handler;
         try
         {
-            handler = Choose(delivery.Data.Value);
+            handler = Choose(delivery.Data);
         }
         catch (JsonException cause)
         {
-            RecordDeserializationException invalid = new(delivery.Topic, new(delivery.Partition, delivery.Offset), _base, cause);
+            RecordPosition position = new(delivery.Partition, delivery.Offset);
+            RecordDeserializationException invalid = new(delivery.Topic, position, _base ?? _handlers[0].Type, cause);
             return SkipOrReject(invalid, decision, _settings) ? Task.CompletedTask : throw invalid;
         }
 
         return handler.HandleAsync(delivery, decision, cancellationToken);
     }
 
-    private TypedHandler Choose(ReadOnlyMemory<byte>? value)
+    private TypedHandler Choose(EntryData data)
     {
-        if (value is not { } json)
+        if (data.Value is not { } json)
         {
-            return HandlerOf(_base) ?? throw new UnhandledTypeException($"A tombstone needs a handler for {_base.Name}.");
+            return HandlerOf(_base) ?? throw new UnhandledTypeException("A tombstone needs a handler for the base type of all others.");
         }
 
-        if (_names.Find(json.Span) is { } named)
+        if (_names.Find(json.Span, new RecordHeaders(data.Headers)[RecordTypeNameAttribute.Header]) is { } named)
         {
             return HandlerOf(named.Type) ?? throw UnhandledTypeException.WithoutHandler(named);
         }
 
         // Such a record is never skipped, because it may be meant for one of the handlers.
-        return HandlerOf(_base) ?? throw new JsonException($"The record has no {_names.All[0].Property}, so its handler is unknown.");
+        string missing = _names.All is [var first, ..] ? first.Property : $"header {RecordTypeNameAttribute.Header}";
+        return HandlerOf(_base) ?? throw new JsonException($"The record has no {missing}, so its handler is unknown.");
     }
 
-    private TypedHandler? HandlerOf(Type type)
+    private TypedHandler? HandlerOf(Type? type)
     {
         TypedHandler? best = null;
         foreach (TypedHandler handler in _handlers)
         {
-            if (type.IsAssignableTo(handler.Type) && (best is null || handler.Type.IsAssignableTo(best.Type)))
+            if (handler.Type.IsAssignableFrom(type) && (best is null || handler.Type.IsAssignableTo(best.Type)))
             {
                 best = handler;
             }

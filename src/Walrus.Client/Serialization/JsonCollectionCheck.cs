@@ -24,7 +24,7 @@ internal static class JsonCollectionCheck
         }
 
         List<(string Name, Type Type)> members = DataMembersOf(actual);
-        int items = members.FindIndex(static member => member.Type != typeof(string) && member.Type.IsAssignableTo(typeof(IEnumerable)));
+        int items = members.FindIndex(static member => JsonMembers.IsCollection(member.Type));
         if (items >= 0 && !InheritsItems(actual))
         {
             members.RemoveAt(items); // A wrapper may expose the collection that it enumerates.
@@ -43,27 +43,25 @@ internal static class JsonCollectionCheck
         JsonTypeNames.SelfAndAncestors(type).Exists(
             static ancestor => ancestor.IsGenericType && ancestor.GetGenericTypeDefinition() == typeof(IGrouping<,>));
 
-    private static bool IsFramework(Type type) => JsonMembers.IsIn(type, "System") || JsonMembers.IsIn(type, "Microsoft");
-
     private static bool InheritsItems(Type type) =>
-        type.BaseType is { } parent && parent.IsAssignableTo(typeof(IEnumerable)) && (IsFramework(parent) || InheritsItems(parent));
+        type.BaseType is { } parent && parent.IsAssignableTo(typeof(IEnumerable))
+        && (JsonMembers.IsFramework(parent) || InheritsItems(parent));
 
     /// <summary>Returns the application's public members that hold a value, unlike one that is computed from the items.</summary>
     private static List<(string Name, Type Type)> DataMembersOf(Type type)
     {
-        FieldInfo[] fields = JsonMembers.FieldsOf(type);
         List<(string Name, Type Type)> members = [];
         foreach (PropertyInfo property in JsonMembers.PropertiesOf(type))
         {
             bool isReadable = property.GetMethod is { IsPublic: true } && property.GetIndexParameters().Length == 0;
-            bool hasValue = property.CanWrite || Array.Exists(fields, field => !field.IsPublic && Backs(field, property));
+            bool hasValue = property.CanWrite || JsonMembers.FieldBehind(property) is not null;
             if (isReadable && hasValue && IsOwn(property))
             {
                 members.Add((property.Name, property.PropertyType));
             }
         }
 
-        foreach (FieldInfo field in fields.Where(static field => field.IsPublic && IsOwn(field)))
+        foreach (FieldInfo field in JsonMembers.FieldsOf(type).Where(static field => field.IsPublic && IsOwn(field)))
         {
             members.Add((field.Name, field.FieldType));
         }
@@ -71,15 +69,8 @@ internal static class JsonCollectionCheck
         return members;
     }
 
-    private static bool IsOwn(MemberInfo member) => !IsFramework(member.DeclaringType!)
+    private static bool IsOwn(MemberInfo member) => !JsonMembers.IsFramework(member.DeclaringType!)
         && !member.DeclaringType!.Name.StartsWith('<') // The compiler's iterators have public fields.
         && !CollectionMembers.Contains(member.Name)
         && !JsonMembers.IsIgnored(member);
-
-    /// <summary>Matches <c>_next</c>, and the compiler's <c>&lt;Next&gt;k__BackingField</c> and <c>&lt;next&gt;P</c>.</summary>
-    private static bool Backs(FieldInfo field, PropertyInfo property)
-    {
-        string name = field.Name.TrimStart('_', '<').Split('>')[0];
-        return name.Equals(property.Name, StringComparison.OrdinalIgnoreCase);
-    }
 }

@@ -46,16 +46,11 @@ internal sealed class JsonContracts
         }
     }
 
-    public byte[] Write(object? value, JsonTypeInfo contract)
+    public static byte[] Write(object? value, JsonTypeInfo contract)
     {
         try
         {
             return JsonSerializer.SerializeToUtf8Bytes(value, contract);
-        }
-        catch (RejectedTypeException)
-        {
-            // The type of a nested value, such as one that is declared as object, is known only now.
-            return JsonSerializer.SerializeToUtf8Bytes(value, _fallback.GetTypeInfo(contract.Type));
         }
         catch (SocketException unreadable)
         {
@@ -70,17 +65,26 @@ internal sealed class JsonContracts
     private static JsonTypeInfo? Find(Type type, JsonSerializerOptions options) =>
         options.TryGetTypeInfo(type, out JsonTypeInfo? contract) ? contract : null;
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns IsReflectionEnabledByDefault off.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native AOT turns IsReflectionEnabledByDefault off.")]
     private static JsonSerializerOptions Complete(JsonSerializerOptions json, IJsonTypeInfoResolver resolver, bool includesFields)
     {
         JsonSerializerOptions options = new(json)
         {
             TypeInfoResolver = resolver
-                .WithAddedModifier(JsonSetters.AddTo)
+                .WithAddedModifier(new JsonClosedTypes(resolver).AddTo)
+                .WithAddedModifier(new JsonSetters(resolver).AddTo)
                 .WithAddedModifier(JsonLossCheck.AddTo)
                 .WithAddedModifier(JsonUnionCheck.AddTo),
             IncludeFields = includesFields,
             AllowOutOfOrderMetadataProperties = true, // Other producers need not write $type first.
         };
+        options.Converters.Add(new JsonObjectConverter()); // An earlier converter of the application takes precedence.
+        if (JsonSerializer.IsReflectionEnabledByDefault && options.ReferenceHandler is null)
+        {
+            options.Converters.Add(new JsonReadOnlyListConverter());
+        }
+
         options.MakeReadOnly();
         return options;
     }

@@ -60,7 +60,7 @@ internal static class JsonFields
                 property.AttributeProvider = field;
                 contract.Properties.Add(property);
             }
-            else if (property.Get is { } get && property.PropertyType == field.FieldType && JsonSetters.IsAlwaysReadable(field.FieldType))
+            else if (property.Get is { } get && property.PropertyType == field.FieldType)
             {
                 property.Set ??= field.SetValue;
                 contract.OnSerializing += value => RequireSameValue(field, get, value);

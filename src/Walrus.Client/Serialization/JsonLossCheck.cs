@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Numerics;
+using System.Reflection;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
@@ -7,15 +9,16 @@ using System.Text.RegularExpressions;
 namespace Walrus.Client;
 
 /// <summary>
-/// Makes serialization throw where System.Text.Json would silently omit data, at any depth of a value: for an object of a derived type
-/// with further members, for an object whose public members lack its state, and for a collection with more than items. Thread-safe.
+/// Makes serialization throw for data that never reaches the JSON, so that reading it back would show no loss: a derived type, an object
+/// whose public members lack its state, a hidden member, and what a collection has besides items. Thread-safe.
 /// </summary>
 internal sealed class JsonLossCheck(JsonTypeInfo declared)
 {
     // Types of .NET whose properties only describe the value.
-    private static readonly Type[] OpaqueTypes = [typeof(BigInteger), typeof(StringBuilder), typeof(StringWriter), typeof(Regex)];
+    private static readonly Type[] OpaqueTypes =
+        [typeof(BigInteger), typeof(StringBuilder), typeof(StringWriter), typeof(Regex), typeof(IPAddress)];
 
-    private readonly ConcurrentDictionary<Type, Finding> _findings = [];
+    private readonly ConcurrentDictionary<Type, string?> _problems = [];
 
     public static void AddTo(JsonTypeInfo contract)
     {
@@ -31,59 +34,69 @@ internal sealed class JsonLossCheck(JsonTypeInfo declared)
         {
             contract.OnSerializing += new JsonLossCheck(contract).Check;
         }
+
+        foreach (JsonPropertyInfo property in contract.Properties)
+        {
+            CheckHiddenMember(contract, property);
+        }
     }
 
     private static bool IsOpaque(Type type) => Array.Exists(OpaqueTypes, type.IsAssignableTo);
 
-    private void Check(object value)
+    private static void CheckHiddenMember(JsonTypeInfo contract, JsonPropertyInfo property)
     {
-        Finding finding = _findings.GetOrAdd(value.GetType(), static (type, self) => self.Examine(type), this);
-        if (finding.Problem is not null)
+        if (property is not { Get: { } get, AttributeProvider: PropertyInfo { GetMethod: { } getter } own })
         {
-            throw new InvalidOperationException(finding.Problem);
+            return;
         }
 
-        finding.Subtype?.RequireEqualNamesakes(value);
+        Type? above = getter.GetBaseDefinition().DeclaringType?.BaseType;
+        PropertyInfo? hidden = Array.Find(JsonMembers.PropertiesOf(above), one => one.Name == own.Name && one.GetMethod?.IsPublic == true);
+        if (hidden is null || JsonMembers.IsIgnored(hidden) || contract.Properties.Any(one => hidden.Equals(one.AttributeProvider)))
+        {
+            return;
+        }
+
+        contract.OnSerializing += value =>
+        {
+            if (hidden.GetValue(value) is { } lost && !lost.Equals(get(value)))
+            {
+                throw new InvalidOperationException(
+                    $"{contract.Type.Name}.{own.Name} hides {hidden.DeclaringType?.Name}.{own.Name} and has another value, but only one "
+                        + "would be stored. Rename one of them, or make them one member.");
+            }
+        };
     }
 
-    private Finding Examine(Type actual)
+    private void Check(object value)
+    {
+        if (_problems.GetOrAdd(value.GetType(), static (type, self) => self.FindProblem(type), this) is { } problem)
+        {
+            throw new InvalidOperationException(problem);
+        }
+    }
+
+    private string? FindProblem(Type actual)
     {
         if (declared.Kind != JsonTypeInfoKind.Object)
         {
-            return new(JsonCollectionCheck.FindProblem(declared.Type, actual));
+            return JsonCollectionCheck.FindProblem(declared.Type, actual);
         }
 
         if (IsOpaque(actual))
         {
-            return new($"{actual} would be stored without its value. Store it as a string, or add a JsonConverter to WalrusOptions.Json.");
+            return $"{declared.Type} would be stored without its value. Store it as a string, add a JsonConverter to WalrusOptions.Json, "
+                + "or omit it with [JsonIgnore].";
         }
 
-        JsonSubtype? subtype = null;
-        if (actual != declared.Type)
+        if (JsonMembers.WithoutProxy(actual) != declared.Type)
         {
-            subtype = CompareWith(actual);
-            if (subtype is null || subtype.AddsMembers)
-            {
-                return new(
-                    $"A {actual.Name} that is declared as {declared.Type.Name} would be stored without its own members. Add "
-                        + $"[JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {declared.Type.Name}, or declare it as {actual.Name}.");
-            }
+            return $"A {actual.Name} that is declared as {declared.Type.Name} would be stored without its type. Add "
+                + $"[JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {declared.Type.Name}, or declare it as {actual.Name}.";
         }
 
-        if (declared.Properties.Count == 0 && JsonMembers.FieldsOf(actual).Length > 0)
-        {
-            return new(
-                $"{actual} has no public members, and would be stored as {{}}. Make its members public, or add [JsonInclude] to them.");
-        }
-
-        return new(Problem: null, subtype);
+        return declared.Properties.Count == 0 && JsonMembers.FieldsOf(declared.Type).Length > 0
+            ? $"{actual} has no public members, and would be stored as {{}}. Make its members public, or add [JsonInclude] to them."
+            : null;
     }
-
-    private JsonSubtype? CompareWith(Type actual)
-    {
-        _ = declared.Options.TryGetTypeInfo(actual, out JsonTypeInfo? contract);
-        return contract?.Kind == JsonTypeInfoKind.Object ? new(declared, contract) : null;
-    }
-
-    private readonly record struct Finding(string? Problem, JsonSubtype? Subtype = null);
 }

@@ -1,14 +1,15 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Walrus.Client;
 
 /// <summary>
-/// Stores values as JSON. It writes a value by its runtime type, with the name that a base type lists for it. It reads no value that names
-/// a type other than <typeparamref name="T"/> or one derived from it. Thread-safe.
+/// Stores values as JSON. It writes a value by its runtime type and with that type's name, and only if a handler would get an equal one.
+/// It reads no value that names a type other than <typeparamref name="T"/> or one derived from it. Thread-safe.
 /// </summary>
 internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 {
@@ -30,13 +31,7 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 
     public ValueTask<ReadOnlyMemory<byte>> SerializeAsync(T value, RecordContext context, CancellationToken cancellationToken)
     {
-        // A collection or a type with a converter is written as it is declared.
-        if (_declared.Kind != JsonTypeInfoKind.Object && typeof(T) != typeof(object))
-        {
-            return new(_json.Write(value, _declared));
-        }
-
-        Type actual = value!.GetType();
+        Type actual = JsonMembers.WithoutProxy(value!.GetType());
         if (_declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }
             && _custom.TryGetValue(actual, out CustomSerializer? own))
         {
@@ -44,14 +39,22 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         }
 
         Choice choice = _choices.GetOrAdd(actual, static (type, self) => self.Choose(type), this);
-        choice.Subtype?.RequireEqualNamesakes(value);
-        return new(_json.Write(value, choice.Contract));
+        byte[] json = JsonContracts.Write(value, choice.Contract);
+
+        // JSON that is passed on keeps the name in its headers. Any other value replaces a name that was copied from another record.
+        if (value is not (JsonElement or JsonDocument or JsonNode))
+        {
+            JsonReadBack.Require(value, json, choice.Contract);
+            SetName(context.Headers, NameOfCase(value, choice.Contract) ?? choice.Name);
+        }
+
+        return new(json);
     }
 
     public ValueTask<T> DeserializeAsync(ReadOnlyMemory<byte> data, RecordContext context, CancellationToken cancellationToken)
     {
         ReadOnlySpan<byte> json = JsonTypeNames.WithoutByteOrderMark(data.Span);
-        JsonTypeName? named = Names.Find(json);
+        JsonTypeName? named = Names.Find(json, context.Headers[RecordTypeNameAttribute.Header]);
         if (named is not null && !named.Type.IsAssignableTo(typeof(T)))
         {
             throw UnhandledTypeException.WithoutHandler(named);
@@ -60,6 +63,23 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         JsonTypeInfo contract = named is null ? _declared : named.Contract ?? ContractOf(named.Type);
         object value = JsonSerializer.Deserialize(json, contract) ?? throw new JsonException("The JSON is null.");
         return new((T)value);
+    }
+
+    private static string? NameOfCase(object value, JsonTypeInfo contract) =>
+        contract is { Kind: JsonTypeInfoKind.Union, UnionDeconstructor: { } deconstruct } && deconstruct(value).Item1 is { } caseType
+            ? ClassNames.Declared(caseType).FirstOrDefault()
+            : null;
+
+    private static void SetName(RecordHeaders headers, string? name)
+    {
+        if (name is null)
+        {
+            headers.Remove(RecordTypeNameAttribute.Header);
+        }
+        else
+        {
+            headers[RecordTypeNameAttribute.Header] = name;
+        }
     }
 
     private static InvalidOperationException WithoutMetadata(Type type) => new(
@@ -82,14 +102,30 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 
     private Choice Choose(Type actual)
     {
+        // A collection or a type with a converter is written as it is declared.
+        bool isAsDeclared = _declared.Kind != JsonTypeInfoKind.Object && typeof(T) != typeof(object);
+        JsonTypeInfo contract = isAsDeclared ? _declared : ChooseContract(actual);
+        string? name = ClassNames.Of(isAsDeclared ? typeof(T) : actual, _json).FirstOrDefault();
+        return new(contract, contract.Kind == JsonTypeInfoKind.Union ? null : name);
+    }
+
+    private JsonTypeInfo ChooseContract(Type actual)
+    {
         IReadOnlyList<JsonTypeName> related = JsonTypeNames.Of(actual, _json).All;
         JsonTypeName[] names = [.. related.Where(named => named.Type == actual)];
         if (names.Length > 0)
         {
-            return new(ChooseNamed(actual, names));
+            return ChooseNamed(actual, names);
         }
 
-        // The only handler of a queue gets the records that name no type, so it would take this value for one of its own type.
+        if (JsonClosedTypes.IsClosed(typeof(T)) && related.Count == 0)
+        {
+            throw new NotSupportedException(
+                $"A handler of {typeof(T).Name} could not read its case {actual.Name}. List the case with [JsonDerivedType], or add it to "
+                    + "your JsonSerializerContext.");
+        }
+
+        // A handler of the base type could never read this value.
         if (related.FirstOrDefault(named => named.Base != actual && !AllowsUnnamed(named, actual)) is { } family)
         {
             throw new NotSupportedException(
@@ -97,31 +133,7 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
                     + $"Add [JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {family.Base.Name}.");
         }
 
-        return _declared.PolymorphismOptions is null ? ChooseUnnamed(actual) : new(_declared);
-    }
-
-    private Choice ChooseUnnamed(Type actual)
-    {
-        JsonTypeInfo own = ContractOf(actual);
-        if (actual == typeof(T) || _declared.Kind != JsonTypeInfoKind.Object || own.Kind != JsonTypeInfoKind.Object)
-        {
-            return new(own);
-        }
-
-        JsonSubtype subtype = new(_declared, own);
-        if (!subtype.AddsMembers)
-        {
-            return new(_declared);
-        }
-
-        if (subtype.MissingMember is { } missing)
-        {
-            throw new InvalidOperationException(
-                $"{actual} would be stored without {typeof(T).Name}.{missing}, which is not one of its public members. "
-                    + $"Make {missing} a public property of {actual.Name}, or add [JsonIgnore] to it in {typeof(T).Name}.");
-        }
-
-        return new(own, subtype);
+        return ContractOf(actual);
     }
 
     private JsonTypeInfo ChooseNamed(Type actual, JsonTypeName[] names)
@@ -142,5 +154,5 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         return first.Contract ?? throw WithoutMetadata(first.Base);
     }
 
-    private readonly record struct Choice(JsonTypeInfo Contract, JsonSubtype? Subtype = null);
+    private readonly record struct Choice(JsonTypeInfo Contract, string? Name);
 }

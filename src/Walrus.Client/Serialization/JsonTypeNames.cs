@@ -9,29 +9,35 @@ using System.Text.Json.Serialization.Metadata;
 namespace Walrus.Client;
 
 /// <summary>
-/// A type discriminator that the polymorphic type <paramref name="Base"/> lists. <paramref name="Contract"/> is the metadata of that base
-/// type, or null if no JSON context has it.
+/// A name of a type: a discriminator that the polymorphic type <paramref name="Base"/> lists, or a value of the header.
+/// <paramref name="Contract"/> is the metadata of that base type, or null if the type's own metadata reads the value.
 /// </summary>
 internal sealed record JsonTypeName(string Property, string Name, Type Type, Type Base, JsonTypeInfo? Contract);
 
-/// <summary>The type discriminators that a type and its ancestors list, usually with <c>[JsonDerivedType]</c>. Immutable.</summary>
+/// <summary>
+/// The types that a consumer knows, by the names in records: the type discriminators that its types and their ancestors list, usually with
+/// <c>[JsonDerivedType]</c>, and the <see cref="ClassNames"/> of the header. Immutable.
+/// </summary>
 internal sealed class JsonTypeNames
 {
     private const string DefaultProperty = "$type";
-    private const int NameCharsShown = 100;
 
+    private readonly JsonTypeName[] _classes;
     private readonly string[] _properties;
     private readonly JsonReaderOptions _reading;
 
-    private JsonTypeNames(JsonTypeName[] all, JsonReaderOptions reading)
+    private JsonTypeNames(JsonTypeName[] all, JsonTypeName[] classes, JsonReaderOptions reading)
     {
         All = all;
+        _classes = classes;
         _properties = [.. all.Select(static named => named.Property).Distinct(StringComparer.Ordinal)];
         _reading = reading;
     }
 
-    /// <summary>The names that the type itself lists come first, and then those of its nearest ancestor.</summary>
+    /// <summary>The discriminators that the type itself lists come first, and then those of its nearest ancestor.</summary>
     public IReadOnlyList<JsonTypeName> All { get; }
+
+    public IReadOnlyList<JsonTypeName> Classes => _classes;
 
     public static JsonTypeNames Of(Type type, JsonContracts contracts)
     {
@@ -42,8 +48,21 @@ internal sealed class JsonTypeNames
             CommentHandling = json.ReadCommentHandling,
             MaxDepth = json.MaxDepth,
         };
-        return new([.. SelfAndAncestors(type).SelectMany(ancestor => NamesIn(ancestor, contracts))], reading);
+        List<(JsonTypeName Named, bool HasDiscriminator)> listed = [.. SelfAndAncestors(type).SelectMany(one => NamesIn(one, contracts))];
+        JsonTypeName[] discriminators = [.. listed.Where(static one => one.HasDiscriminator).Select(static one => one.Named)];
+        IEnumerable<JsonTypeName> own = ClassNames.Of(type, contracts).Select(name => ClassName(name, type));
+        IEnumerable<JsonTypeName> others = listed.SelectMany(
+            static one => ClassNames.Declared(one.Named.Type), static (one, name) => ClassName(name, one.Named.Type));
+        return new(discriminators, [.. own, .. others], reading);
+
+        static JsonTypeName ClassName(string name, Type type) => new(RecordTypeNameAttribute.Header, name, type, type, Contract: null);
     }
+
+    /// <summary>Joins the names of several handlers. Those that <paramref name="preferredBase"/> lists come first.</summary>
+    public static JsonTypeNames Join(IReadOnlyList<JsonTypeNames> all, Type? preferredBase) => new(
+        [.. all.SelectMany(static names => names.All).Distinct().OrderBy(named => named.Base != preferredBase)],
+        [.. all.SelectMany(static names => names._classes).Distinct()],
+        all[0]._reading);
 
     public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) =>
         json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
@@ -61,12 +80,52 @@ internal sealed class JsonTypeNames
         return all;
     }
 
-    public JsonTypeNames ListedBy(Type baseType) => new([.. All.Where(named => named.Base == baseType)], _reading);
-
-    /// <summary>Returns the type that a value names, or null if it names none.</summary>
-    /// <exception cref="UnhandledTypeException">The name is not listed.</exception>
+    /// <summary>Returns the type that a record names, or null if it names none. A discriminator takes precedence over the header.</summary>
+    /// <exception cref="UnhandledTypeException">The name is unknown.</exception>
     /// <exception cref="JsonException">The value is not valid JSON.</exception>
-    public JsonTypeName? Find(ReadOnlySpan<byte> json)
+    public JsonTypeName? Find(ReadOnlySpan<byte> json, string? header)
+    {
+        if (FindDiscriminator(json) is var (property, name))
+        {
+            return All.FirstOrDefault(named => named.Property == property && named.Name == name && !IsCaseOfAnother(named, header))
+                ?? FindRenamedCase(name)
+                ?? FindUnlistedClass(header)
+                ?? throw UnhandledTypeException.Unknown(name);
+        }
+
+        if (header is null || _classes.Length == 0)
+        {
+            return null;
+        }
+
+        return FindClass(header) ?? throw UnhandledTypeException.Unknown(header);
+    }
+
+    /// <summary>Two closed types can each enclose a case of one name.</summary>
+    private static bool IsCaseOfAnother(JsonTypeName named, string? header) =>
+        header?.Contains('+') == true
+        && JsonClosedTypes.IsClosed(named.Base)
+        && ClassNames.AreNamesakes(ClassNames.Own(named.Type), header);
+
+    private JsonTypeName? FindClass(string name)
+    {
+        if (Array.Find(_classes, named => named.Name == name) is { } exact)
+        {
+            return exact;
+        }
+
+        JsonTypeName[] alike = [.. _classes.Where(named => ClassNames.AreAlike(named.Name, name)).DistinctBy(static named => named.Type)];
+        return alike is [var only] ? only : null;
+    }
+
+    private JsonTypeName? FindRenamedCase(string name) =>
+        FindClass(name) is { } named && named.Type.IsDefined(typeof(RecordTypeNameAttribute), inherit: false) ? named : null;
+
+    /// <summary>A listed class does not count, because a new version of an event can have its name and another discriminator.</summary>
+    private JsonTypeName? FindUnlistedClass(string? header) =>
+        header is not null && FindClass(header) is { } named && !All.Any(listed => listed.Type == named.Type) ? named : null;
+
+    private (string Property, string Name)? FindDiscriminator(ReadOnlySpan<byte> json)
     {
         Utf8JsonReader reader = new(WithoutByteOrderMark(json), _reading);
         if (_properties.Length == 0 || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
@@ -80,7 +139,7 @@ internal sealed class JsonTypeNames
             {
                 if (reader.ValueTextEquals(property))
                 {
-                    return Resolve(property, ReadName(ref reader));
+                    return (property, ReadName(ref reader));
                 }
             }
 
@@ -108,7 +167,7 @@ internal sealed class JsonTypeNames
         }
     }
 
-    private static IEnumerable<JsonTypeName> NamesIn(Type type, JsonContracts contracts)
+    private static IEnumerable<(JsonTypeName Named, bool HasDiscriminator)> NamesIn(Type type, JsonContracts contracts)
     {
         JsonDerivedTypeAttribute[] attributes = [.. type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false)];
         JsonTypeInfo? contract;
@@ -131,9 +190,9 @@ internal sealed class JsonTypeNames
 
         return
             from one in derived
-            where one.TypeDiscriminator is not null
-            let name = Convert.ToString(one.TypeDiscriminator, CultureInfo.InvariantCulture)
-            select new JsonTypeName(property ?? DefaultProperty, name, one.DerivedType, type, contract);
+            let name = Convert.ToString(one.TypeDiscriminator, CultureInfo.InvariantCulture) ?? ""
+            let named = new JsonTypeName(property ?? DefaultProperty, name, one.DerivedType, type, contract)
+            select (named, one.TypeDiscriminator is not null);
     }
 
     private static JsonDerivedType DerivedTypeOf(JsonDerivedTypeAttribute attribute) => attribute.TypeDiscriminator switch
@@ -142,8 +201,4 @@ internal sealed class JsonTypeNames
         int number => new(attribute.DerivedType, number),
         _ => new(attribute.DerivedType),
     };
-
-    private JsonTypeName Resolve(string property, string name) =>
-        All.FirstOrDefault(named => named.Property == property && named.Name == name)
-            ?? throw UnhandledTypeException.Unknown(name[..Math.Min(name.Length, NameCharsShown)]);
 }

@@ -13,14 +13,15 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
     private static readonly Func<Task> LetLockExpire = static () => Task.CompletedTask;
 
+    private readonly SharedLookup<QueuePolicy> _policy = new(() => QueuePolicy.FindAsync(client, settings.Topic, settings.Group));
+
     /// <summary>True if the entry has used up its attempts without a result, for example because it crashes the application.</summary>
     public async Task<bool> IsExhaustedAsync(Delivery delivery)
     {
         try
         {
             return delivery.Count > QueuePolicy.DeliveryLimitMin
-                && await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false)
-                    is { HasDeadLetterTopic: false } policy
+                && await _policy.FindAsync().ConfigureAwait(false) is { HasDeadLetterTopic: false } policy
                 && delivery.Count > policy.DeliveryLimit;
         }
         catch (Exception failure) when (failure is WalrusException or ObjectDisposedException)
@@ -41,7 +42,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
 
         try
         {
-            QueuePolicy policy = await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false);
+            QueuePolicy policy = await _policy.FindAsync().ConfigureAwait(false);
             if (!isRejected && delivery.Count < (policy.DeliveryLimit ?? QueuePolicy.DeliveryLimitDefault))
             {
                 return () => ReleaseAsync(delivery, result);
@@ -76,7 +77,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
             {
                 settings.Health?.ReportLetters(problem);
                 await pause.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                QueuePolicy policy = await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false);
+                QueuePolicy policy = await _policy.FindAsync().ConfigureAwait(false);
                 if (policy.HasDeadLetterTopic)
                 {
                     return true;

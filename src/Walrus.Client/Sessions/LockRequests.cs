@@ -34,9 +34,15 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
     /// <summary>Returns the records whose locks have already ended.</summary>
     public async Task<List<HeldRecord>> RenewAsync(HeldRecord[] records)
     {
+        long began = client.Time.GetTimestamp();
         Unsettled unsettled = await SendAsync(
             records, receipts => client.ExtendAsync(settings.Topic, settings.Group, receipts, settings.LockDuration, closed))
             .ConfigureAwait(false);
+        foreach (HeldRecord renewed in records.Except(unsettled.Late).Except(unsettled.Failed))
+        {
+            renewed.LockedAt = began;
+        }
+
         return unsettled.Late;
     }
 

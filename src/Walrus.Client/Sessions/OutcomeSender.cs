@@ -22,6 +22,7 @@ internal sealed class OutcomeSender
     private readonly long _startedAt;
     private readonly Task _accepting;
     private TaskCompletionSource? _delayEnded;
+    private volatile Action? _settled;
     private bool _isComplete;
 
     public OutcomeSender(HeldRecords held, FinishedRecords finished, LockRequests requests, SessionFaults faults, TimeProvider time)
@@ -79,8 +80,10 @@ internal sealed class OutcomeSender
     }));
 
     /// <summary>Completes when every outcome has been sent or has failed. No further outcome may follow.</summary>
-    public Task CompleteAsync()
+    /// <param name="settled">Is called after each outcome or batch of them.</param>
+    public Task CompleteAsync(Action settled)
     {
+        _settled = settled;
         lock (_gate)
         {
             _isComplete = true;
@@ -148,6 +151,7 @@ internal sealed class OutcomeSender
         finally
         {
             _held.Remove(records);
+            _settled?.Invoke();
         }
     }
 

@@ -24,6 +24,8 @@ internal sealed class QueueSession : IAsyncDisposable
     private readonly RecordReceiver _receiver;
     private readonly Task _receiving;
     private readonly List<Task> _timers = [];
+    private Task _renewingEarly = Task.CompletedTask;
+    private bool _hasPollFailed;
     private bool _areSuspectsBlocked;
 
     public QueueSession(WalrusClient client, ConsumerSettings settings, ILogger log, CancellationToken stopping)
@@ -41,7 +43,8 @@ internal sealed class QueueSession : IAsyncDisposable
         _outcomes = new(_held, _finished, _requests, Faults, client.Time);
         _receiver = new(client, settings, _held, _outcomes);
         _receiving = ReceiveAsync();
-        _timers.Add(RepeatAsync(settings.LockDuration / 3, () => _held.RenewAsync(_requests.RenewAsync)));
+        _timers.Add(RepeatAsync(settings.LockDuration / 3, RenewAsync));
+        Repeat(settings.LockDuration / 6, CancelUnlocked);
         Repeat(RecordReceiver.CheckInterval, _receiver.ReturnStale);
     }
 
@@ -108,15 +111,15 @@ internal sealed class QueueSession : IAsyncDisposable
         record.Turn?.Dispose();
     }
 
-    /// <summary>Sends the remaining outcomes and releases the prefetched records. Waits up to 5 seconds for the broker.</summary>
+    /// <summary>Sends the remaining outcomes and releases the prefetched records. Gives up after 5 seconds without progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         _closed.CancelAfter(CloseTimeout);
         await _receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _outcomes.CompleteAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _outcomes.CompleteAsync(() => _closed.CancelAfter(CloseTimeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _closed.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(_timers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll([.. _timers, _renewingEarly]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
         _closed.Dispose();
     }
@@ -216,6 +219,33 @@ internal sealed class QueueSession : IAsyncDisposable
         if (failure is null)
         {
             _finished.Expire();
+        }
+
+        // A restart of the broker has ended all locks, and the handlers should learn that before another instance has got far.
+        if (failure is null && _hasPollFailed && _renewingEarly.IsCompleted)
+        {
+            _renewingEarly = Faults.RunAsync(RenewAsync);
+        }
+
+        _hasPollFailed = failure is not null;
+    }
+
+    private async Task RenewAsync()
+    {
+        await _held.RenewAsync(_requests.RenewAsync).ConfigureAwait(false);
+        CancelUnlocked();
+    }
+
+    private void CancelUnlocked()
+    {
+        foreach (HeldRecord record in _held.FindUnlocked(_client.Time, _settings.LockDuration))
+        {
+            if (record is { StartedAt: not 0, Decision.Made: null })
+            {
+                _log.LockLost(_settings.Topic, _settings.Group, record.Delivery.Partition, record.Delivery.Offset);
+            }
+
+            _ = record.CancelAsync(_log);
         }
     }
 

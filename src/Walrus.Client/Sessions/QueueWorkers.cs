@@ -10,6 +10,7 @@ internal delegate Task DeliveryHandler(Delivery delivery, HandlerDecision decisi
 internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings settings, ILogger log, DeliveryHandler handler)
 {
     private readonly RunningHandlers _running = new(settings, client.Time, log);
+    private CancellationToken _stopping;
     private bool _hasReportedPool;
 
     /// <summary>Logs an exception from a handler or a serializer, and derives the outcome unless one was decided.</summary>
@@ -35,6 +36,7 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
     /// <exception cref="WalrusException">The queue cannot be read.</exception>
     public async Task RunAsync(CancellationToken stopping)
     {
+        _stopping = stopping;
         using CancellationTokenSource abort = new(Timeout.InfiniteTimeSpan, client.Time);
         using CancellationTokenRegistration deadline = stopping.Register(() => abort.CancelAfter(settings.ShutdownTimeout));
         using CancellationTokenRegistration hostDeadline = settings.HostTimeout.Register(() => abort.CancelAfter(TimeSpan.Zero));
@@ -60,28 +62,25 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         session.Faults.ThrowIfAny();
     }
 
-    private async Task WorkAsync(QueueSession session, CancellationToken abortAll)
+    private async Task WorkAsync(QueueSession session, CancellationToken abort)
     {
-        // One token runs its callbacks one after another, so a handler's cleanup would delay the cancellation of all others.
-        using CancellationTokenSource own = new();
-        using CancellationTokenRegistration link = abortAll.Register(() => _ = CancelAsync(own));
-        CancellationToken abort = own.Token;
         while (true)
         {
             HeldRecord record = await session.NextAsync().ConfigureAwait(false);
             try
             {
+                using CancellationTokenRegistration link = abort.Register(() => _ = record.CancelAsync(log));
                 if (settings.HandlerTimeout is { } timeout)
                 {
-                    await CallWithTimeoutAsync(record, timeout, abort).ConfigureAwait(false);
+                    await CallWithTimeoutAsync(record, timeout).ConfigureAwait(false);
                 }
                 else if (client.BlockedThreads.IsPoolFixed)
                 {
-                    await StartAsync(record, abort, abort).ConfigureAwait(false);
+                    await StartAsync(record).ConfigureAwait(false);
                 }
                 else
                 {
-                    await CallAsync(record, abort, abort).ConfigureAwait(false);
+                    await CallAsync(record).ConfigureAwait(false);
                 }
             }
             finally
@@ -92,15 +91,14 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
     }
 
     /// <summary>A handler that ignores its token keeps its record for one lock duration, as a crashed consumer would.</summary>
-    private async Task CallWithTimeoutAsync(HeldRecord record, TimeSpan timeout, CancellationToken abort)
+    private async Task CallWithTimeoutAsync(HeldRecord record, TimeSpan timeout)
     {
-        using CancellationTokenSource cancellation = CancellationTokenSource.CreateLinkedTokenSource(abort);
-        Task call = StartAsync(record, cancellation.Token, abort);
+        Task call = StartAsync(record);
         await call.WaitAsync(timeout, client.Time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!call.IsCompleted)
         {
             Fail(record, new TimeoutException($"The handler did not finish within the HandlerTimeout of {timeout}."), log);
-            _ = CancelAsync(cancellation);
+            _ = record.CancelAsync(log);
             await call.WaitAsync(settings.LockDuration, client.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -111,28 +109,15 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         }
     }
 
-    /// <summary>Runs a handler's cancellation callbacks on another thread, because they may block or throw.</summary>
-    private async Task CancelAsync(CancellationTokenSource cancellation)
-    {
-        try
-        {
-            await cancellation.CancelAsync().ConfigureAwait(false);
-        }
-        catch (AggregateException failure)
-        {
-            log.CallbackFailed(settings.Topic, settings.Group, failure);
-        }
-    }
-
     /// <summary>
     /// Calls the handler on another thread, which it may block. The pool's state is read on that thread, because the handlers that wait
     /// ahead of this one can block the pool first.
     /// </summary>
-    private Task StartAsync(HeldRecord record, CancellationToken cancellationToken, CancellationToken abort)
+    private Task StartAsync(HeldRecord record)
     {
         return Task.Run(() => client.BlockedThreads.IsPoolFixed ? CallOnOwnThread() : Call(), CancellationToken.None);
 
-        Task Call() => CallAsync(record, cancellationToken, abort);
+        Task Call() => CallAsync(record);
 
         Task CallOnOwnThread()
         {
@@ -146,8 +131,9 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         }
     }
 
-    private async Task CallAsync(HeldRecord record, CancellationToken cancellationToken, CancellationToken abort)
+    private async Task CallAsync(HeldRecord record)
     {
+        CancellationToken cancellationToken = record.Cancellation.Token;
         _running.Add(record);
         client.BlockedThreads.AddHandler();
         try
@@ -159,10 +145,14 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         {
             record.Decision.TryMake(DeliveryOutcome.Cancel); // A timeout has already decided the outcome.
         }
+        catch (ObjectDisposedException closed) when (closed.ObjectName == nameof(WalrusProducer) && _stopping.IsCancellationRequested)
+        {
+            record.Decision.TryMake(DeliveryOutcome.Cancel); // A host that stops in an outage closes the producer.
+        }
         catch (Exception failure)
         {
             // Some libraries report a cancellation with an exception of their own.
-            if (abort.IsCancellationRequested)
+            if (cancellationToken.IsCancellationRequested)
             {
                 record.Decision.TryMake(DeliveryOutcome.Cancel);
             }

@@ -4,6 +4,7 @@ namespace Walrus.Client;
 public interface IRecordReader
 {
     /// <summary>Reads the committed records of all partitions. Each partition is in order, but there is no order between them.</summary>
+    /// <remarks>Skips the records that name another type.</remarks>
     /// <param name="topic">The topic.</param>
     /// <param name="options">The options. Null reads the records that the topic has when the enumeration begins.</param>
     /// <param name="cancellationToken">Ends the enumeration with an <see cref="OperationCanceledException"/>.</param>

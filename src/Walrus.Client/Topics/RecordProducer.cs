@@ -48,19 +48,50 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
     {
         SerializedRecord serialized = await SerializeAsync(topic, record, cancellationToken).ConfigureAwait(false);
         _ = Prepare(topic, serialized);
+        if (serialized.DeliverAt is { } due)
+        {
+            schedules.CheckWithoutBroker(topic, due);
+        }
+
         EntryData data = serialized.Data;
         IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> traced = ClientTelemetry.WithTrace(data.Headers);
         return serialized with { Data = new() { Key = data.Key, Value = data.Value, Headers = traced, Time = data.Time } };
     }
 
-    /// <summary>Produces a result of <see cref="SerializeForLaterAsync"/>, in the trace that its headers name.</summary>
-    public Task ProduceSerializedAsync(TopicName topic, SerializedRecord record, CancellationToken cancellationToken)
+    /// <summary>
+    /// Produces results of <see cref="SerializeForLaterAsync"/> for one partition, each in the trace that its headers name. No record is
+    /// stored without those before it. Returns their tasks, which end at the first that could not be sent.
+    /// </summary>
+    public async Task<List<Task>> ProduceInOrderAsync(TopicName topic, IEnumerable<SerializedRecord> records)
     {
-        return ClientTelemetry.IsOn
-            ? ClientTelemetry.SendAsync(topic.Value, time, Send, parent: ClientTelemetry.ContextOf(record.Data.FindHeader))
-            : Send();
+        List<Task> puts = [];
+        ProducerItem? previous = null;
+        try
+        {
+            foreach (SerializedRecord record in records)
+            {
+                ProducerItem item = Prepare(topic, record).Item;
+                item.Previous = previous;
+                TopicName destination = topic;
+                if (record.DeliverAt is { } due)
+                {
+                    destination = await schedules.FindAsync(topic, due, CancellationToken.None).ConfigureAwait(false);
+                }
 
-        Task<IReadOnlyList<RecordPosition>> Send() => SendAsync(topic, [Task.FromResult(record)], cancellationToken);
+                await producer.EnqueueAsync(destination, item, CancellationToken.None).ConfigureAwait(false);
+                puts.Add(ClientTelemetry.IsOn ? Trace(item, record) : item.Task);
+                previous = item;
+            }
+        }
+        catch (Exception failure)
+        {
+            puts.Add(Task.FromException(failure));
+        }
+
+        return puts;
+
+        Task Trace(ProducerItem item, SerializedRecord record) =>
+            ClientTelemetry.SendAsync(topic.Value, time, () => item.Task, parent: ClientTelemetry.ContextOf(record.Data.FindHeader));
     }
 
     /// <summary>Completes when all earlier calls have succeeded or failed.</summary>

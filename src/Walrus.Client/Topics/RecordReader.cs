@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
@@ -6,8 +7,11 @@ namespace Walrus.Client;
 /// Reads in rounds. One request finds all end offsets, and each partition with new records is then read up to its end. Memory and idle
 /// polls therefore do not grow with the number of partitions.
 /// </summary>
-internal sealed class RecordReader(WalrusClient client, RecordSerializers serializers, bool createsTopics) : IRecordReader
+internal sealed partial class RecordReader(WalrusClient client, RecordSerializers serializers, bool createsTopics, ILogger log)
+    : IRecordReader
 {
+    private const int LoggedTypesMax = 100;
+
     public IAsyncEnumerable<TopicRecord<T>> ReadAsync<T>(
         string topic, ReaderOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -21,6 +25,7 @@ internal sealed class RecordReader(WalrusClient client, RecordSerializers serial
     private async IAsyncEnumerable<TopicRecord<T>> ReadValuesAsync<T>(
         TopicName topic, ReaderOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        HashSet<string> loggedTypes = [];
         await foreach (LogEntry entry in ReadRoundsAsync(topic, options, cancellationToken).ConfigureAwait(false))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -30,6 +35,15 @@ internal sealed class RecordReader(WalrusClient client, RecordSerializers serial
             try
             {
                 value = await serializers.DeserializeAsync<T>(entry.Data.Value, context, position, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RecordDeserializationException invalid) when (invalid.InnerException is UnhandledTypeException other)
+            {
+                if (other.UnknownName is { } name && loggedTypes.Count < LoggedTypesMax && loggedTypes.Add(name))
+                {
+                    LogSkipsType(log, typeof(T).Name, topic.Value, name);
+                }
+
+                continue;
             }
             catch (RecordDeserializationException invalid) when (options.OnInvalidValue is { } skip)
             {
@@ -89,4 +103,11 @@ internal sealed class RecordReader(WalrusClient client, RecordSerializers serial
             state = await ends.RefreshAsync(cancellationToken).ConfigureAwait(false);
         }
     }
+
+    [LoggerMessage(
+        39,
+        LogLevel.Warning,
+        "The reader of {Type} in topic {Topic} skips the records of the unknown type '{Name}'. If that is another name of its class, add "
+            + "[RecordTypeName] to the class")]
+    private static partial void LogSkipsType(ILogger logger, string type, string topic, string name);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Protocol;
 
 namespace Walrus.Client;
 
@@ -21,9 +22,26 @@ internal sealed class ScheduleRoutes(WalrusClient client, TimeSpan maxAge)
             _routes[topic] = route = await RefreshAsync(topic, route, cancellationToken).ConfigureAwait(false);
         }
 
-        return delay <= route.MaxDelay ? route.Schedule : throw new ArgumentOutOfRangeException(
-            nameof(deliverAt), $"A record of {topic} can be due at most {route.MaxDelay} ahead. Raise maxDelay of CreateScheduleAsync.");
+        return delay <= route.MaxDelay ? route.Schedule : throw TooDistant(topic, route, nameof(deliverAt));
     }
+
+    /// <summary>Throws if a record is due later than any schedule allows, or than the topic's own has just allowed.</summary>
+    public void CheckWithoutBroker(TopicName topic, DateTimeOffset deliverAt)
+    {
+        TimeSpan delay = deliverAt - client.Time.GetUtcNow();
+        if (delay.TotalMilliseconds > ScheduleNames.DurationMsMax)
+        {
+            throw new ArgumentOutOfRangeException(nameof(deliverAt), $"A record of {topic} can be due at most 366 days ahead.");
+        }
+
+        if (_routes.TryGetValue(topic, out Route? route) && client.Time.GetElapsedTime(route.FoundAt) < maxAge && delay > route.MaxDelay)
+        {
+            throw TooDistant(topic, route, nameof(deliverAt));
+        }
+    }
+
+    private static ArgumentOutOfRangeException TooDistant(TopicName topic, Route route, string parameter) =>
+        new(parameter, $"A record of {topic} can be due at most {route.MaxDelay} ahead. Raise maxDelay of CreateScheduleAsync.");
 
     private async Task<Route> RefreshAsync(TopicName topic, Route? known, CancellationToken cancellationToken)
     {

@@ -39,7 +39,7 @@ internal sealed class InboxCleaner(ContextScopes contexts, TimeSpan retention, T
         int deleted = BatchRowsMax;
         while (deleted == BatchRowsMax && lease.IsHeld && !stopping.IsCancellationRequested)
         {
-            deleted = await contexts.RunAsync(db => db.Set<InboxRecord>()
+            deleted = await contexts.RunAsync(db => db.Rows<InboxRecord>()
                 .Where(row => row.ExpiresAt < now).OrderBy(row => row.ExpiresAt).Take(BatchRowsMax)
                 .ExecuteDeleteAsync(CancellationToken.None));
             await lease.RenewAsync();

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,11 +17,16 @@ namespace Walrus.EntityFrameworkCore.Inbox;
 /// The ID is inserted first, so a second holder of the record waits at the primary key and never runs the handler beside the first. After
 /// any failure, including a commit with an unknown outcome, the queue delivers the record again, and the table decides.
 /// </remarks>
-internal sealed class QueueInbox(IServiceProvider services, Type contextType, TimeSpan retention, bool isOrderedByKey) : IQueueInbox
+internal sealed class QueueInbox(IServiceProvider services, Type contextType, TimeSpan retention, bool isOrderedByKey)
+    : IQueueInbox, IDisposable
 {
     private const string BeforeInsert = "walrus_insert";
     private const string BeforeHandler = "walrus_handler";
 
+    // SQLite has one writer. A handler that waited for it in the database would fail after 30 s.
+    private static readonly ConditionalWeakTable<IServiceProvider, ConcurrentDictionary<Type, SemaphoreSlim>> Writers = [];
+
+    private readonly TransactionGuard _guard = new();
     private readonly ContextScopes _contexts = new(services, contextType);
     private readonly RecordCopies _copies = new(services.GetRequiredService<WalrusClient>(), isOrderedByKey);
     private readonly TimeProvider _time = services.GetRequiredService<WalrusClient>().Time;
@@ -27,12 +34,19 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
     private readonly Counter<long>? _repeats =
         Telemetry.MeterOf(services)?.CreateCounter<long>("walrus.inbox.repeats", "{record}", "Records that were skipped as repeats.");
 
-    public async Task RunAsync(Func<Task> consume, CancellationToken stopping)
+    private SemaphoreSlim? _writer;
+
+    public async Task RunAsync(Func<int, Task> consume, CancellationToken stopping)
     {
         try
         {
             await _contexts.CheckAsync();
-            await _contexts.RunAsync(db => ExistsAsync(db, Guid.Empty, stopping));
+            await _contexts.RunAsync(db =>
+            {
+                _guard.Observe(db);
+                _writer = db.IsSqlite() ? Writers.GetOrCreateValue(services).GetOrAdd(contextType, static _ => new(1)) : null;
+                return ExistsAsync(db, Guid.Empty, stopping);
+            });
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
@@ -43,18 +57,37 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
         Task cleaning = new InboxCleaner(_contexts, retention, _time, _log).RunAsync(ended.Token);
         try
         {
-            await consume();
+            await consume(_writer is null ? int.MaxValue : 1);
         }
         finally
         {
             await ended.CancelAsync();
             await cleaning;
+            Dispose();
         }
     }
 
-    public Task HandleOnceAsync(Delivery delivery, Func<IServiceProvider, Task<bool>> handle, CancellationToken cancellationToken) =>
+    public void Dispose() => _guard.Dispose();
+
+    public async Task HandleOnceAsync(Delivery delivery, Func<IServiceProvider, Task<bool>> handle, CancellationToken cancellationToken)
+    {
+        SemaphoreSlim? writer = _writer;
+        await (writer?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
+        try
+        {
+            await HandleInTransactionAsync(delivery, handle, cancellationToken);
+        }
+        finally
+        {
+            writer?.Release();
+        }
+    }
+
+    private Task<bool> HandleInTransactionAsync(
+        Delivery delivery, Func<IServiceProvider, Task<bool>> handle, CancellationToken cancellationToken) =>
         _contexts.RunAsync(async (db, scope) =>
         {
+            _guard.Observe(db);
             InboxRecord row = new()
             {
                 Id = RecordIdentity.Of(delivery),
@@ -74,18 +107,19 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
             bool isSaved = false;
             try
             {
-                using CommitGuard guard = new(db);
+                _guard.Enter(db, transaction.GetDbTransaction());
                 if (!await handle(scope))
                 {
                     return false;
                 }
 
                 await SaveAsync(db, transaction, row.Id, cancellationToken);
-                scope.GetService<ScopeWatcher>()?.ThrowIfUnsaved(_contexts.Name);
+                scope.GetService<ScopedOutbox>()?.ThrowIfUnsaved(_contexts.Name);
                 isSaved = true;
             }
             finally
             {
+                _guard.Exit(db);
                 if (!isSaved)
                 {
                     await CommitFailureAsync(db, transaction, row.Id, delivery);
@@ -112,7 +146,8 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
             return true;
         }
 
-        InboxRecord stored = await db.Set<InboxRecord>().AsNoTracking().SingleOrDefaultAsync(one => one.Id == row.Id, cancellationToken)
+        var stored = await db.Rows<InboxRecord>().Where(one => one.Id == row.Id).Select(one => new { one.FailedCopy })
+            .SingleOrDefaultAsync(cancellationToken)
             ?? throw new InvalidOperationException("The record's row in the inbox has just expired. The next attempt runs the handler.");
         if (stored.FailedCopy is null)
         {
@@ -131,7 +166,7 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
     /// <summary>Locks the row if it names <paramref name="failedCopy"/>. Null stands for any failed copy.</summary>
     private static async Task<bool> TryTakeOverAsync(DbContext db, InboxRecord row, string? failedCopy, CancellationToken cancellationToken)
     {
-        int updated = await db.Set<InboxRecord>()
+        int updated = await db.Rows<InboxRecord>()
             .Where(stored => stored.Id == row.Id && stored.FailedCopy != null && (failedCopy == null || stored.FailedCopy == failedCopy))
             .ExecuteUpdateAsync(
                 set => set.SetProperty(stored => stored.FailedCopy, (string?)null).SetProperty(stored => stored.ExpiresAt, row.ExpiresAt),
@@ -165,14 +200,15 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
         try
         {
             db.ChangeTracker.Clear();
-            if (db.Database.CurrentTransaction != transaction)
+            if (db.Database.CurrentTransaction != transaction || transaction.GetDbTransaction().Connection is null)
             {
                 return;
             }
 
             string copy = RecordCopies.PositionOf(delivery);
             await transaction.GetDbTransaction().RollbackAsync(BeforeHandler);
-            await db.Set<InboxRecord>().Where(row => row.Id == id).ExecuteUpdateAsync(set => set.SetProperty(row => row.FailedCopy, copy));
+            await db.Rows<InboxRecord>().Where(row => row.Id == id)
+                .ExecuteUpdateAsync(set => set.SetProperty(row => row.FailedCopy, copy));
             await transaction.CommitAsync();
         }
         catch (Exception failure)
@@ -183,10 +219,9 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
 
     private static async Task SaveAsync(DbContext db, IDbContextTransaction transaction, Guid id, CancellationToken cancellationToken)
     {
-        const string Ended = "The inbox's transaction ended during the handler. Do not commit it or roll it back: return or throw instead.";
-        if (db.Database.CurrentTransaction != transaction)
+        if (db.Database.CurrentTransaction != transaction || transaction.GetDbTransaction().Connection is null)
         {
-            throw new InvalidOperationException(Ended);
+            throw new InvalidOperationException(TransactionGuard.Ended);
         }
 
         db.Database.AutoSavepointsEnabled = false; // A failure ends the whole transaction anyway.
@@ -198,10 +233,10 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
         // If the handler has caught a database error, PostgreSQL would roll back at the commit, and report success. Any statement fails.
         if (!await ExistsAsync(db, id, cancellationToken))
         {
-            throw new InvalidOperationException(Ended);
+            throw new InvalidOperationException(TransactionGuard.Ended);
         }
     }
 
     private static Task<bool> ExistsAsync(DbContext db, Guid id, CancellationToken cancellationToken) =>
-        db.Set<InboxRecord>().AnyAsync(row => row.Id == id, cancellationToken);
+        db.Rows<InboxRecord>().AnyAsync(row => row.Id == id, cancellationToken);
 }

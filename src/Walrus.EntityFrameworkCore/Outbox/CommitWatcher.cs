@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -10,42 +9,24 @@ namespace Walrus.EntityFrameworkCore.Outbox;
 /// <remarks>A missed commit only waits for the next poll.</remarks>
 internal sealed class CommitWatcher(OutboxServices outbox) : SaveChangesInterceptor, IDbTransactionInterceptor
 {
-    private readonly ConditionalWeakTable<DbContext, object?> _withRecords = [];
-
     public OutboxServices Outbox => outbox;
 
-    public void Watch(DbContext db) => _withRecords.AddOrUpdate(db, null);
-
-    /// <summary>Returns a record that the context tracks and has not inserted, or null.</summary>
-    public OutboxRecord? FindUnsaved(DbContext db)
-    {
-        if (!_withRecords.TryGetValue(db, out _))
-        {
-            return null;
-        }
-
-        // This also runs inside SaveChanges. It must not detect changes there, and an inserted row still has the state Added.
-        bool detectsChanges = db.ChangeTracker.AutoDetectChangesEnabled;
-        db.ChangeTracker.AutoDetectChangesEnabled = false;
-        try
-        {
-            return db.ChangeTracker.Entries<OutboxRecord>()
-                .FirstOrDefault(static entry => entry.Property(static row => row.Sequence).IsTemporary)?.Entity;
-        }
-        finally
-        {
-            db.ChangeTracker.AutoDetectChangesEnabled = detectsChanges;
-        }
-    }
+    public static InvalidOperationException Unsaved(string context, OutboxRecord row) =>
+        new($"The outbox of {context} has an unsaved record for {row.Topic}. Call SaveChanges before the commit.");
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        if (eventData.Context is { } db && FindUnsaved(db) is { } row)
+        if (eventData.Context is not { } db || AddedRecords.Of(db) is not { AwaitsCommit: true } added)
         {
-            throw new InvalidOperationException(
-                $"The outbox of {outbox.Contexts.Name} has an unsaved record for {row.Topic}. Call SaveChanges before the commit.");
+            return result;
         }
 
+        if (added.FindUnsaved() is { } row)
+        {
+            throw Unsaved(outbox.Contexts.Name, row);
+        }
+
+        added.RequireOrder();
         return result;
     }
 
@@ -57,13 +38,15 @@ internal sealed class CommitWatcher(OutboxServices outbox) : SaveChangesIntercep
 
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        if (eventData.Context is not { Database.CurrentTransaction: null } db || !_withRecords.Remove(db))
+        if (eventData.Context is not { Database.CurrentTransaction: null } db || AddedRecords.Of(db) is not { AwaitsCommit: true } added)
         {
             return result;
         }
 
+        added.AwaitsCommit = added.FindUnsaved() is not null; // An earlier interceptor may have added a record after the save.
         if ((db.Database.GetEnlistedTransaction() ?? Transaction.Current) is { } ambient)
         {
+            added.RequireOrder();
             ambient.TransactionCompleted += (_, _) => outbox.WakeRelay();
         }
         else
@@ -80,8 +63,9 @@ internal sealed class CommitWatcher(OutboxServices outbox) : SaveChangesIntercep
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
-        if (eventData.Context is { } db && _withRecords.Remove(db))
+        if (eventData.Context is { } db && AddedRecords.Of(db) is { AwaitsCommit: true } added)
         {
+            added.AwaitsCommit = false;
             outbox.WakeRelay();
         }
     }

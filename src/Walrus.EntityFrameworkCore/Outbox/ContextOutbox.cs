@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Walrus.Client;
+using Walrus.EntityFrameworkCore.Tables;
 
 namespace Walrus.EntityFrameworkCore.Outbox;
 
@@ -21,16 +22,29 @@ internal sealed class ContextOutbox(DbContext db, OutboxServices outbox) : IOutb
     private Guid Track(string topic, SerializedRecord record)
     {
         DateTimeOffset now = outbox.Time.GetUtcNow();
-        EntityEntry<OutboxRecord> entry = db.Add(OutboxRows.ToRow(topic, record, Guid.CreateVersion7(now), now));
+        OutboxRecord added = OutboxRows.ToRow(topic, record, Guid.CreateVersion7(now), now);
+        outbox.Rejected.Check(added, outbox.Now);
+        if (db.Set<OutboxRecord>().EntityType.GetChangeTrackingStrategy() != ChangeTrackingStrategy.Snapshot)
+        {
+            added = (OutboxRecord)db.Entry(added).CurrentValues.ToObject(); // Creates a proxy, as a query does.
+        }
+
+        added.AddedAs = AddedRecords.Of(db).Add(db, outbox.Log);
+        EntityEntry<OutboxRecord> entry = db.Add(added);
         if (!entry.Property(static row => row.Sequence).IsTemporary)
         {
             entry.State = EntityState.Detached;
             throw new InvalidOperationException(
                 $"{outbox.Contexts.Name} assigns OutboxRecord.Sequence before the insert, as HiLo does, which would reorder records. "
-                    + "Make that property an identity column.");
+                    + "Make that property an identity column, and the table's only key.");
         }
 
-        outbox.Commits.Watch(db);
+        // A single MERGE would commit before its order is checked.
+        if (db.IsSqlServer() && db.Database.AutoTransactionBehavior == AutoTransactionBehavior.WhenNeeded)
+        {
+            db.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+        }
+
         return entry.Entity.Id;
     }
 }

@@ -8,7 +8,7 @@ public interface IOutbox
 {
     /// <summary>Serializes a record, and adds it to the context's changes. It gets a new <see cref="OutboxRecord.IdHeader"/>.</summary>
     /// <returns>The record's ID.</returns>
-    /// <exception cref="ArgumentException">The topic's name is invalid, or the record is too large.</exception>
+    /// <exception cref="ArgumentException">The topic's name is invalid, or the record is too large or is due too late.</exception>
     /// <exception cref="InvalidOperationException">The serializer is asynchronous. Use <c>AddAsync</c>.</exception>
     Guid Add<T>(string topic, ProducerRecord<T> record);
 

@@ -21,7 +21,7 @@ public sealed class OutboxHealthCheck<TContext>(IServiceProvider services) : IHe
             ?? throw new InvalidOperationException($"{typeof(TContext).Name} has no outbox. Call AddOutbox.");
         try
         {
-            return Judge(await outbox.Table.MeasureAsync(cancellationToken), outbox.Now, outbox.Options.DegradedAfter);
+            return Judge(await outbox.Table.MeasureAsync(cancellationToken), outbox);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -29,9 +29,9 @@ public sealed class OutboxHealthCheck<TContext>(IServiceProvider services) : IHe
         }
     }
 
-    private static HealthCheckResult Judge(Backlog backlog, long now, TimeSpan degradedAfter)
+    private static HealthCheckResult Judge(Backlog backlog, OutboxServices outbox)
     {
-        TimeSpan age = backlog.AgeAt(now);
+        TimeSpan age = backlog.AgeAt(outbox.Now);
         Dictionary<string, object> data = new(StringComparer.Ordinal)
         {
             ["pending"] = backlog.Pending,
@@ -44,7 +44,12 @@ public sealed class OutboxHealthCheck<TContext>(IServiceProvider services) : IHe
             return HealthCheckResult.Degraded($"{summary} A record for {failed.Topic} blocks its key: {failed.Error}", data: data);
         }
 
-        return age < degradedAfter
+        if (backlog.Pending > 0 && outbox.RelayError is { } error)
+        {
+            return HealthCheckResult.Degraded($"{summary} The relay fails: {error}", data: data);
+        }
+
+        return age < outbox.Options.DegradedAfter
             ? HealthCheckResult.Healthy(summary, data)
             : HealthCheckResult.Degraded($"{summary} Check that the broker is reachable, and the log of the relay.", data: data);
     }

@@ -1,14 +1,14 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client;
+using Walrus.Client.Producing;
 using Walrus.EntityFrameworkCore.Tables;
 
 namespace Walrus.EntityFrameworkCore.Outbox;
 
 /// <summary>Publishes the rows of the outbox, and deletes them once the broker has acknowledged them.</summary>
 /// <remarks>
-/// A record is sent only after the earlier ones of its key are acknowledged. So the first copies of a key's records are in order, however
-/// many relays run, and a relay that has lost its lease can only add duplicates.
+/// A key's rows are read from its oldest one, and none is stored without those before it. So the first copies of a key's records are in
+/// order, however many relays run, and a relay that has lost its lease can only add duplicates.
 /// </remarks>
 internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
 {
@@ -16,11 +16,12 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
     private static readonly TimeSpan PauseAfterError = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);
 
-    private readonly Lease _lease = new(outbox.Contexts, "outbox", outbox.Options.LeaseDuration, outbox.Time);
+    /// <summary>After this time, the next round begins beside the keys that are still on their way.</summary>
+    private static readonly TimeSpan RoundTimeMax = TimeSpan.FromMilliseconds(250);
 
-    // The application's connection would delay a shutdown for the relay's records in flight, although their rows remain.
-    private readonly WalrusConnection _connection = outbox.Connect();
-    private volatile bool _hasLostBroker;
+    private readonly Lease _lease = new(outbox.Contexts, "outbox", outbox.Options.LeaseDuration, outbox.Time);
+    private readonly ReadyRows _ready = new(outbox.Table, outbox.Time);
+    private bool _hasLostBroker;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -30,43 +31,48 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, outbox.Time);
+        await using CancellationTokenRegistration grace = stoppingToken.Register(() => abandon.CancelAfter(ShutdownGrace));
         try
         {
-            await RelayAsync(stoppingToken);
+            await RelayAsync(new KeySends(outbox.Producer, abandon.Token), stoppingToken);
         }
         finally
         {
-            await _connection.AbortAsync();
+            await outbox.Connection.AbortAsync();
         }
     }
 
-    private async Task RelayAsync(CancellationToken stoppingToken)
+    private async Task RelayAsync(KeySends sends, CancellationToken stopping)
     {
-        while (!stoppingToken.IsCancellationRequested)
+        while (!stopping.IsCancellationRequested)
         {
             try
             {
-                await outbox.Wakeups.Reader.ReadAsync(stoppingToken);
-                await TakeTurnAsync(stoppingToken);
+                await outbox.Wakeups.Reader.ReadAsync(stopping);
+                await TakeTurnAsync(sends, stopping);
+                outbox.RelayError = null;
             }
-            catch (Exception) when (stoppingToken.IsCancellationRequested)
+            catch (Exception) when (stopping.IsCancellationRequested)
             {
                 return;
             }
             catch (Exception failure)
             {
+                outbox.RelayError = failure.Reason();
                 outbox.Log.OutboxInterrupted(outbox.Contexts.Name, failure.Reason());
-                await Task.Delay(PauseAfterError, outbox.Time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(PauseAfterError, outbox.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
     /// <summary>Holds the lease only while there is work, so that any instance can publish its own commit at once.</summary>
-    private async Task TakeTurnAsync(CancellationToken stopping)
+    private async Task TakeTurnAsync(KeySends sends, CancellationToken stopping)
     {
         if (_hasLostBroker)
         {
-            await _connection.Admin.TopicsAsync(stopping); // Until this succeeds, the lease is left to instances that can reach the broker.
+            // Until this succeeds, the lease is left to instances that can reach the broker.
+            await outbox.Connection.Admin.TopicsAsync(stopping);
             _hasLostBroker = false;
         }
 
@@ -81,10 +87,13 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
             bool hasMore = true;
             while (hasMore && _lease.IsHeld && !_hasLostBroker && !stopping.IsCancellationRequested)
             {
-                await RetryFailedAsync(stopping);
-                List<OutboxRecord> rows = await outbox.Table.ReadReadyAsync();
-                await PublishAsync(rows, stopping);
-                hasMore = outbox.Wakeups.Reader.TryRead(out _) || rows.Count == OutboxTable.BatchRecordsMax;
+                hasMore = await RunRoundAsync(sends);
+            }
+
+            if (stopping.IsCancellationRequested)
+            {
+                await sends.WhenAll();
+                await StoreAsync(await sends.TakeFinishedAsync());
             }
         }
         finally
@@ -99,85 +108,50 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
         }
     }
 
-    /// <summary>Retries one batch for each poll, and more while they succeed, so that failed records cannot starve the others.</summary>
-    private async Task RetryFailedAsync(CancellationToken stopping)
+    /// <summary>Sends more rows, and stores the results that have arrived. Returns whether there is more to do.</summary>
+    private async Task<bool> RunRoundAsync(KeySends sends)
     {
-        if (!outbox.Retries.Reader.TryRead(out _))
+        List<Task> started = [];
+
+        // One page of failed records for each poll, and more while they succeed, so that they cannot starve the others.
+        if (sends.HasRoom && outbox.Retries.Reader.TryRead(out _))
         {
-            return;
+            started.Add(sends.Start((await outbox.Table.ReadFailedAsync(sends.ListKeys())).Rows));
         }
 
-        List<OutboxRecord> rows = await outbox.Table.ReadFailedAsync();
-        if (await PublishAsync(rows, stopping) > 0)
+        bool hasMore = !sends.HasRoom || await _ready.SendAsync(sends, started);
+        Task awaited = Task.WhenAll(started) is { IsCompleted: false } own ? own : sends.WhenAll();
+        await awaited.WaitAsync(RoundTimeMax, outbox.Time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _lease.RenewAsync();
+        await StoreAsync(await sends.TakeFinishedAsync());
+        outbox.RelayError = null;
+        return outbox.Wakeups.Reader.TryRead(out _) || hasMore || !sends.IsEmpty;
+    }
+
+    private async Task StoreAsync(KeyResult[] results)
+    {
+        List<OutboxRecord> published = [.. results.SelectMany(static key => key.Rows.Take(key.Published))];
+        published.ForEach(outbox.Rejected.OnPublished);
+        await outbox.Table.DeleteAsync(published);
+        if (published.Exists(static row => row.ErrorType is not null))
         {
             outbox.Retries.Writer.TryWrite(true);
             outbox.WakeRelay();
         }
-    }
 
-    /// <summary>Sends the keys in parallel, stores the results, and returns the number of acknowledged records.</summary>
-    private async Task<int> PublishAsync(List<OutboxRecord> rows, CancellationToken stopping)
-    {
-        using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, outbox.Time);
-        await using CancellationTokenRegistration grace = stopping.Register(() => abandon.CancelAfter(ShutdownGrace));
-        Results results = new();
-        Task sending = Task.WhenAll(
-            rows.GroupBy(static row => row.KeyHash).Select(key => SendAsync(key, results, stopping, abandon.Token)));
-        try
+        List<(OutboxRecord Row, PublishError Error)> failed = [];
+        foreach ((OutboxRecord[] rows, int count, Exception? failure) in results.Where(static key => key.Failure is not null))
         {
-            while (!sending.IsCompleted)
+            _hasLostBroker |= failure is ConnectionFailedException or RequestTimeoutException or LoginFailedException;
+            if (BatchRejection.IsTooLarge(failure!))
             {
-                await sending.WaitAsync(_lease.RenewalInterval, outbox.Time, CancellationToken.None)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await _lease.RenewAsync();
+                outbox.Rejected.OnRejected(rows[count], outbox.Now);
             }
-        }
-        finally
-        {
-            await sending;
-            await StoreAsync(results);
+
+            failed.Add((rows[count], PublishError.Of(failure!, rows[count])));
         }
 
-        return results.Acknowledged.Count;
-    }
-
-    /// <summary>Sends one record at a time, because the producer would store the later records of a rejected one.</summary>
-    private async Task SendAsync(IEnumerable<OutboxRecord> key, Results results, CancellationToken stopping, CancellationToken abandon)
-    {
-        // The first record needs no lease, so that relays which keep taking it from each other still make progress.
-        IEnumerable<OutboxRecord> rows = key.TakeWhile((_, index) => index == 0 || _lease.IsHeld);
-        foreach (OutboxRecord row in rows.TakeWhile(_ => !_hasLostBroker && !stopping.IsCancellationRequested))
-        {
-            try
-            {
-                await _connection.Records.ProduceSerializedAsync(new TopicName(row.Topic), OutboxRows.ToRecord(row), abandon);
-                results.Acknowledged.Enqueue(row);
-            }
-            catch (Exception) when (stopping.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure)
-            {
-                if (failure is WalrusException { IsTransient: true } or RequestTimeoutException or LoginFailedException)
-                {
-                    _hasLostBroker = true;
-                }
-
-                results.Failed.Enqueue((row, PublishError.Of(failure, row)));
-                return;
-            }
-        }
-    }
-
-    private async Task StoreAsync(Results results)
-    {
-        if (!results.Acknowledged.IsEmpty)
-        {
-            await outbox.Table.DeleteAsync(results.Acknowledged);
-        }
-
-        foreach (var alike in results.Failed.GroupBy(static one => (one.Row.Topic, one.Error), static one => one.Row))
+        foreach (var alike in failed.GroupBy(static one => (one.Row.Topic, one.Error), static one => one.Row))
         {
             (string topic, PublishError error) = alike.Key;
             await outbox.Table.MarkFailedAsync(alike, error, outbox.Now);
@@ -186,12 +160,5 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
                 outbox.Log.RecordsBlocked(outbox.Contexts.Name, alike.Count(), topic, newlyFailed.Id, error.Message);
             }
         }
-    }
-
-    private sealed class Results
-    {
-        public ConcurrentQueue<OutboxRecord> Acknowledged { get; } = new();
-
-        public ConcurrentQueue<(OutboxRecord Row, PublishError Error)> Failed { get; } = new();
     }
 }

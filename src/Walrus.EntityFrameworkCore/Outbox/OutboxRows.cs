@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Walrus.Client;
 using Walrus.EntityFrameworkCore.Tables;
+using Walrus.Protocol;
 
 namespace Walrus.EntityFrameworkCore.Outbox;
 
@@ -17,13 +18,13 @@ internal static class OutboxRows
             Id = id,
             Topic = topic,
             Key = data.Key?.ToArray(),
-            KeyHash = BinaryPrimitives.ReadInt64LittleEndian(FieldHash.Of(RecordText.Encode(topic), data.Key ?? id.ToByteArray())),
+            KeyHash = HashKey(topic, data.Key ?? id.ToByteArray(), record.DeliverAt),
             Value = data.Value?.ToArray(),
             Headers = Encode(headers),
             Partition = record.Partition,
             Timestamp = data.Time?.ToUnixTimeMilliseconds(),
             DeliverAt = record.DeliverAt?.ToUnixTimeMilliseconds(),
-            CreatedAt = now.ToUnixTimeMilliseconds(),
+            EnqueuedAt = now.ToUnixTimeMilliseconds(),
         };
     }
 
@@ -32,6 +33,15 @@ internal static class OutboxRows
         RecordHeaders headers = Decode(row.Headers);
         EntryData data = new() { Key = Bytes(row.Key), Value = Bytes(row.Value), Headers = headers, Time = Time(row.Timestamp) };
         return new SerializedRecord(data, row.Partition, Time(row.DeliverAt));
+    }
+
+    /// <summary>A scheduled record is ordered only with those that are due at the same time, so it blocks no others of its key.</summary>
+    private static long HashKey(string topic, ReadOnlyMemory<byte> key, DateTimeOffset? deliverAt)
+    {
+        byte[] hash = deliverAt is { } due
+            ? FieldHash.Of(RecordText.Encode(topic), key, RecordText.Encode(ScheduleNames.FormatTime(due)))
+            : FieldHash.Of(RecordText.Encode(topic), key);
+        return BinaryPrimitives.ReadInt64LittleEndian(hash);
     }
 
     private static byte[] Encode(RecordHeaders headers)

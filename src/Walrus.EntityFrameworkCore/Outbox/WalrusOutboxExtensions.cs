@@ -36,23 +36,20 @@ public static class WalrusOutboxExtensions
         }
 
         bool isFirst = !services.Any(static service => service.ServiceType == typeof(OutboxServices));
-        services.TryAddScoped<ScopeWatcher>();
-        services.AddScoped(provider => isFirst ? OutboxOf(provider) : throw new InvalidOperationException(
+        services.TryAddScoped(static scope => new ScopedOutbox(scope.GetRequiredService<TContext>));
+        services.AddScoped<IOutbox>(scope => isFirst ? scope.GetRequiredService<ScopedOutbox>() : throw new InvalidOperationException(
             "Several contexts have an outbox, so IOutbox is ambiguous. Call GetOutbox on the context instead."));
         services.AddKeyedSingleton(context, (provider, _) => new OutboxServices(provider, context));
-        services.ConfigureDbContext<TContext>((provider, options) => options.AddInterceptors(Find(provider).Commits));
+        services.ConfigureDbContext<TContext>((provider, options) =>
+        {
+            options.AddInterceptors(Find(provider).Commits);
+            ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxOptionsExtension());
+        });
         services.AddSingleton<IHostedService>(provider => new OutboxRelay(Find(provider)));
         services.AddSingleton<IHostedService>(provider => new OutboxPoller(Find(provider)));
         return walrus;
 
         OutboxServices Find(IServiceProvider provider) => provider.GetRequiredKeyedService<OutboxServices>(context);
-
-        IOutbox OutboxOf(IServiceProvider scope)
-        {
-            TContext db = scope.GetRequiredService<TContext>();
-            scope.GetRequiredService<ScopeWatcher>().Watch(db, Find(scope));
-            return db.GetOutbox();
-        }
     }
 
     /// <summary>Returns the outbox of this instance of a context, such as one from an <see cref="IDbContextFactory{TContext}"/>.</summary>

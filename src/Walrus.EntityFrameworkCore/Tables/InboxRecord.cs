@@ -4,17 +4,17 @@ namespace Walrus.EntityFrameworkCore;
 public class InboxRecord
 {
     /// <summary>A hash of the topic, the group, and the record's ID and content.</summary>
-    public Guid Id { get; set; }
+    public virtual Guid Id { get; set; }
 
     /// <summary>The topic.</summary>
-    public string Topic { get; set; } = "";
+    public virtual string Topic { get; set; } = "";
 
     /// <summary>The group.</summary>
-    public string Group { get; set; } = "";
+    public virtual string Group { get; set; } = "";
 
     /// <summary>Null if a handler has committed. Otherwise the copy that failed, as <c>partition:offset</c>.</summary>
-    public string? FailedCopy { get; set; }
+    public virtual string? FailedCopy { get; set; }
 
     /// <summary>When the row may be deleted, in Unix milliseconds.</summary>
-    public long ExpiresAt { get; set; }
+    public virtual long ExpiresAt { get; set; }
 }

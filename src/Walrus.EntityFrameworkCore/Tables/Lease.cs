@@ -58,7 +58,7 @@ internal sealed class Lease(ContextScopes contexts, string job, TimeSpan duratio
         }
         catch (DbException)
         {
-            if (await db.Set<WalrusLease>().AnyAsync(row => row.Id == job))
+            if (await db.Rows<WalrusLease>().AnyAsync(row => row.Id == job))
             {
                 return false;
             }

@@ -39,11 +39,11 @@ internal sealed class RawStatement<TRow>(DbContext db) : IAsyncDisposable
         {
             _command.Transaction = db.Database.CurrentTransaction?.GetDbTransaction();
             _command.CommandTimeout = db.Database.GetCommandTimeout() ?? _command.CommandTimeout;
-            _command.CommandText = text;
+            _command.CommandText = db.IsSqlServer() ? $"SET NOCOUNT OFF; {text}" : text;
             int changed = await _command.ExecuteNonQueryAsync(cancellationToken);
             return changed >= 0
                 ? changed > 0
-                : throw new InvalidOperationException($"The database did not count the changed rows of {Table}. Turn NOCOUNT off.");
+                : throw new InvalidOperationException($"The database did not count the changed rows of {Table}.");
         }
         finally
         {

@@ -4,11 +4,11 @@ namespace Walrus.EntityFrameworkCore;
 public class WalrusLease
 {
     /// <summary>The job: <c>outbox</c> or <c>inbox</c>.</summary>
-    public string Id { get; set; } = "";
+    public virtual string Id { get; set; } = "";
 
     /// <summary>The last holder.</summary>
-    public Guid Owner { get; set; }
+    public virtual Guid Owner { get; set; }
 
     /// <summary>When the lease ends, in Unix milliseconds.</summary>
-    public long ExpiresAt { get; set; }
+    public virtual long ExpiresAt { get; set; }
 }

@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Walrus.EntityFrameworkCore;
 
@@ -13,18 +14,23 @@ public static class WalrusModelBuilderExtensions
     public static ModelBuilder AddWalrusTables(this ModelBuilder model, string? schema = null)
     {
         ArgumentNullException.ThrowIfNull(model);
+
+        // The rows raise no notifications, whatever the model's own entities do, unless proxies add them.
+        bool hasProxies = model.Model["ModelValidator.FullChangeTrackingNotificationsRequired"] is true;
+        ChangeTrackingStrategy tracking = hasProxies ? model.Model.GetChangeTrackingStrategy() : ChangeTrackingStrategy.Snapshot;
         model.Entity<OutboxRecord>(outbox =>
         {
-            outbox.ToTable("walrus_outbox", schema);
+            outbox.ToTable("walrus_outbox", schema).HasChangeTrackingStrategy(tracking);
             outbox.HasKey(row => row.Sequence);
             outbox.HasIndex(row => new { row.KeyHash, row.FailedAt });
+            outbox.Property(row => row.EnqueuedAt).HasColumnName(ColumnNameFor(outbox.Metadata, "CreatedAt"));
             outbox.Property(row => row.Topic).HasMaxLength(NameLengthMax);
             outbox.Property(row => row.ErrorType).HasMaxLength(NameLengthMax);
             outbox.Property(row => row.Error).HasMaxLength(OutboxRecord.ErrorLengthMax);
         });
         model.Entity<InboxRecord>(inbox =>
         {
-            inbox.ToTable("walrus_inbox", schema);
+            inbox.ToTable("walrus_inbox", schema).HasChangeTrackingStrategy(tracking);
             inbox.HasIndex(row => row.ExpiresAt);
             inbox.Property(row => row.Id).ValueGeneratedNever();
             inbox.Property(row => row.Topic).HasMaxLength(NameLengthMax);
@@ -33,9 +39,22 @@ public static class WalrusModelBuilderExtensions
         });
         model.Entity<WalrusLease>(leases =>
         {
-            leases.ToTable("walrus_leases", schema);
+            leases.ToTable("walrus_leases", schema).HasChangeTrackingStrategy(tracking);
             leases.Property(row => row.Id).HasMaxLength(NameLengthMax);
         });
         return model;
+    }
+
+    /// <summary>Asks the naming conventions. The mapped property has another name, which leaves this one to audit columns.</summary>
+    private static string ColumnNameFor(IMutableEntityType entity, string property)
+    {
+        if (entity.FindProperty(property) is { } audit)
+        {
+            return audit.GetColumnName();
+        }
+
+        string column = entity.AddProperty(property, typeof(long)).GetColumnName();
+        entity.RemoveProperty(property);
+        return column;
     }
 }

@@ -5,6 +5,9 @@ namespace Walrus.Protocol;
 /// <summary>The topic configs and record headers of scheduled delivery.</summary>
 internal static class ScheduleNames
 {
+    /// <summary>The largest value of each config that is a duration.</summary>
+    public const long DurationMsMax = 366 * TimeSpan.MillisecondsPerDay;
+
     /// <summary>The config that makes a topic a schedule topic. It names the topic that due records are appended to.</summary>
     public const string Target = "walrus.schedule.target";
 

@@ -8,6 +8,7 @@ using Walrus.Broker.Tests.Queues;
 using Walrus.Client;
 using Walrus.Client.Tests;
 using Walrus.Protocol;
+using Walrus.Testing;
 using Walrus.Testing.Network;
 using static Walrus.Broker.Tests.Queues.Jobs;
 
@@ -82,6 +83,91 @@ public sealed class HandlerFaultTests : TypedClientFixture
         await cluster.TestKit.WaitForGroupAsync(Group, Topic, Wait.Timeout);
         _calls.ShouldBe([(1, 1), (2, 1)]);
         await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Handler_WhoseRecordAnotherConsumerGetsAfterABrokerRestart_IsCancelled()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(1);
+        await using WalrusConnection other = new(cluster.ConnectionString);
+        await using FaultyProxy proxy = new(IPEndPoint.Parse(cluster.AddressOf(1)));
+        await other.Producer.ProduceAsync(Topic, "key", 1);
+        using IHost host = await StartAsync(AwaitCancellationAsync, static _ => { }, address: $"{proxy.EndPoint}");
+        await _running.Task.Soon();
+
+        proxy.Set(ProxyFault.Hold, ProxyFault.Hold);
+        cluster.Kill(1);
+        await cluster.RestartAsync(1);
+        await using IAsyncEnumerator<QueueRecord<int>> second = other.Consumer.ReceiveAsync<int>(Topic, Group).GetAsyncEnumerator();
+        (await second.MoveNextAsync().Soon()).ShouldBeTrue();
+        proxy.Heal();
+
+        await _finish.Task.Soon();
+        _calls.ShouldHaveSingleItem();
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Handler_ThatCannotRenewItsLock_IsCancelledDuringTheOutage()
+    {
+        await using FaultyProxy proxy = new(IPEndPoint.Parse(Server.Address));
+        await ProduceAsync(1);
+        using IHost host =
+            await StartAsync(AwaitCancellationAsync, static queue => queue.LockDuration = 2 * Second, address: $"{proxy.EndPoint}");
+        await _running.Task.Soon();
+
+        proxy.Set(ProxyFault.Hold, ProxyFault.Hold);
+
+        await _finish.Task.Soon();
+    }
+
+    [Fact]
+    public async Task Shutdown_WhileAHandlerProducesInAnOutage_EndsThatCallAndTheHandler()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(1);
+        await cluster.TestKit.SeedAsync(Topic, new WalrusRecord("key", "1"));
+        TaskCompletionSource<IRecordProducer> producer = new();
+        Exception? failure = null;
+        using IHost host = await StartAsync(ProduceInOutageAsync, static _ => { }, address: cluster.ConnectionString);
+        producer.SetResult(host.Services.GetRequiredService<IRecordProducer>());
+        await _running.Task.Soon();
+
+        await host.StopAsync().Soon();
+
+        failure.ShouldBeOfType<ObjectDisposedException>();
+
+        async Task ProduceInOutageAsync(QueueRecord<int> record, CancellationToken cancellationToken)
+        {
+            cluster.Kill(1);
+            Task producing = (await producer.Task).ProduceAsync("invoices", "key", "text", CancellationToken.None);
+            _running.SetResult();
+            failure = await Record.ExceptionAsync(() => producing);
+        }
+    }
+
+    [Fact]
+    public async Task Rejects_OfABurstBeforeAShutdown_AllArriveAndShareTheirDescriptions()
+    {
+        const int Count = 1_000;
+        int descriptions = 0;
+        await using FaultyProxy proxy = new(IPEndPoint.Parse(Server.Address));
+        proxy.Rewrite = bytes => Interlocked.Add(ref descriptions, bytes.Count("DESCRIBE-GROUP"u8));
+        IEnumerable<ProducerRecord<int>> jobs = Enumerable.Range(0, Count).Select(static job => new ProducerRecord<int>($"{job}", job));
+        await Connection.Producer.ProduceBatchAsync(Topic, jobs);
+        using IHost host = await StartAsync(RejectAsync, static queue => queue.Concurrency = 32, address: $"{proxy.EndPoint}");
+        await _finish.Task.Soon();
+
+        await host.StopAsync();
+
+        await Server.TestKit.WaitForRecordsAsync("workers.dead", count: Count, timeout: Wait.Timeout);
+        descriptions.ShouldBeInRange(1, Count / 2);
+
+        Task RejectAsync(QueueRecord<int> record, CancellationToken cancellationToken)
+        {
+            record.Reject("no such mailbox");
+            _ = _calls.Count == Count && _finish.TrySetResult();
+            return Task.CompletedTask;
+        }
     }
 
     [Fact]
@@ -298,6 +384,13 @@ public sealed class HandlerFaultTests : TypedClientFixture
         string request = $"RECEIVE {Topic} {Group} 10 {records} 0 whole keep isolate";
         await Wait.UntilAsync(async () => await raw.AskAsync(request) != "EMPTY");
         await Connection.Admin.UntilAsync(static at => at.InFlight == 0);
+    }
+
+    private Task AwaitCancellationAsync(QueueRecord<int> record, CancellationToken cancellationToken)
+    {
+        cancellationToken.Register(() => _finish.TrySetResult());
+        _running.TrySetResult();
+        return Signal().Task.WaitAsync(cancellationToken);
     }
 
     private Task HoldAsync(QueueRecord<int> record, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ public sealed class ProducerAndReaderTests : TypedClientFixture
 
         TopicRecord<Job> read = (await ReadAsync<Job>()).ShouldHaveSingleItem();
         (read.Topic, read.Key, read.Value, read.Timestamp).ShouldBe((Topic, "größe", new("café"), Noon));
-        (read.Headers.Count, read.Headers["a"], read.Headers["none"], read.Headers["missing"]).ShouldBe((2, "b", null, null));
+        (read.Headers.Count, read.Headers["a"], read.Headers["none"], read.Headers["missing"]).ShouldBe((3, "b", null, null));
+        read.Headers[RecordTypeNameAttribute.Header].ShouldEndWith("Job");
         (await ReadAsync<string>())[0].Value.ShouldBe("""{"name":"café"}""");
     }
 

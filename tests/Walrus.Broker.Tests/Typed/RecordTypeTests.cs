@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client;
+using Walrus.Client.Tests;
 using static Walrus.Broker.Tests.Queues.Jobs;
 
 namespace Walrus.Broker.Tests.Typed;
@@ -35,7 +36,7 @@ public sealed class RecordTypeTests : TypedClientFixture
         await ProduceAsync(Unnamed, """{"id":3,"$type":"paid"}""", Unknown);
 
         await DrainAsync(static walrus => walrus
-            .AddQueueHandler<OrderEvent, Handler<OrderEvent>>(Topic, Group)
+            .AddQueueHandler<OrderEvent, Handler<OrderEvent>>(Topic, Group, RetryAtOnce)
             .AddQueueHandler<Paid, Handler<Paid>>(Topic, Group));
 
         _calls.ShouldBe(
@@ -56,32 +57,39 @@ public sealed class RecordTypeTests : TypedClientFixture
 
         await DrainAsync(walrus => walrus
             .AddQueueHandler<Placed, Handler<Placed>>(Topic, Group, queue => queue.SkipUnhandledTypes = skips)
-            .AddQueueHandler<Paid, Handler<Paid>>(Topic, Group));
+            .AddQueueHandler<Paid, Handler<Paid>>(Topic, Group, RetryAtOnce));
 
         _calls.ShouldBe(["Paid: Paid { Id = 2 }"]);
-        string[] invalid = ["has no $type", "neither a string nor a number"];
-        string[] terms = skips ? invalid : ["'shipped' (Shipped)", "'gift'", .. invalid];
+        string[] neverSkipped = ["'gift'", "has no $type", "neither a string nor a number"];
+        string[] terms = skips ? neverSkipped : ["'shipped' (Shipped)", .. neverSkipped];
         List<string> reasons = await ReasonsAsync();
         reasons.Count.ShouldBe(terms.Length);
         terms.ShouldAllBe(term => reasons.Count(reason => reason.Contains(term)) == 1); // Letters have the order of their failures.
     }
 
     [Theory]
-    [InlineData(false, 2)]
-    [InlineData(true, 0)]
-    public async Task OnlyHandler_OfADerivedType_GetsUnnamedRecordsButNoOtherType(bool skips, int letters)
+    [InlineData(false, false, 2)]
+    [InlineData(true, false, 1)]
+    [InlineData(false, true, 1)]
+    [InlineData(true, true, 0)]
+    public async Task OnlyHandler_OfADerivedType_GetsUnnamedRecordsButNoOtherType(bool skipsUnhandled, bool skipsUnknown, int letters)
     {
         await ProduceAsync<OrderEvent>(new Placed(1), new Paid(2));
         await ProduceAsync(Unknown, Unnamed);
 
-        await DrainAsync(walrus => walrus.AddQueueHandler<Paid, Handler<Paid>>(Topic, Group, queue => queue.SkipUnhandledTypes = skips));
+        await DrainAsync(walrus => walrus.AddQueueHandler<Paid, Handler<Paid>>(Topic, Group, queue =>
+        {
+            RetryAtOnce(queue);
+            queue.SkipUnhandledTypes = skipsUnhandled;
+            queue.SkipUnknownTypes = skipsUnknown;
+        }));
 
         _calls.ShouldBe(["Paid: Paid { Id = 2 }", "Paid: Paid { Id = 8 }"]);
         (await ReasonsAsync()).Count.ShouldBe(letters);
     }
 
     [Fact]
-    public async Task Handler_WithAClassOfItsOwn_GetsNamedRecords()
+    public async Task Handler_WithAClassThatDeclaresTheName_GetsItsRecords()
     {
         await ProduceAsync(new Placed(1));
 
@@ -97,18 +105,64 @@ public sealed class RecordTypeTests : TypedClientFixture
         QueueOptions skipping = new() { SkipUnhandledTypes = true };
 
         (await Connection.Consumer.ReceiveAsync<Paid>(Topic, Group, skipping).FirstAsync().Soon()).Value.ShouldBe(new Paid(2));
-        (await Should.ThrowAsync<RecordDeserializationException>(() => ReadAsync<Paid>())).Message.ShouldMention("placed");
+        (await ReadAsync<Paid>()).ShouldHaveSingleItem().Value.ShouldBe(new Paid(2));
     }
 
     [Fact]
-    public async Task Handlers_OfUnrelatedTypes_StopTheHostAtItsStart()
+    public async Task Reader_OfAPlainType_SkipsOtherTypesButFailsAtACorruptValue()
+    {
+        await ProduceAsync<object>(new Refund(1), new Charge(2), new Paid(3));
+        (await ReadAsync<Charge>()).ShouldHaveSingleItem().Value.ShouldBe(new Charge(2));
+
+        await ProduceAsync("{");
+
+        (await Should.ThrowAsync<RecordDeserializationException>(() => ReadAsync<Charge>())).Position.Offset.ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task Handlers_OfPlainTypes_EachGetTheirOwn()
+    {
+        await ProduceAsync<object>(new Refund(1), new Charge(2), new Paid(3));
+
+        await DrainAsync(static walrus => walrus
+            .AddQueueHandler<Charge, Handler<Charge>>(Topic, Group)
+            .AddQueueHandler<Refund, Handler<Refund>>(Topic, Group)
+            .AddQueueHandler<Paid, Handler<Paid>>(Topic, Group));
+
+        _calls.ShouldBe(["Refund: Refund { Id = 1 }", "Charge: Charge { Id = 2 }", "Paid: Paid { Id = 3 }"]);
+    }
+
+    [Fact]
+    public async Task UnknownType_InADeployment_HoldsItsKeyUntilANewInstanceHandlesIt()
+    {
+        using EventLog log = new();
+        await ProduceAsync<object>(new Refund(1), new Charge(2));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(_calls).AddWalrus(Server.Address, options => options.LoggerFactory = log)
+            .AddQueueHandler<Charge, Handler<Charge>>(Topic, Group, static queue => queue.OrderByKey = true);
+        using IHost old = builder.Build();
+        await old.StartAsync();
+        await log.Seen(21);
+        await old.StopAsync();
+
+        await DrainAsync(static walrus => walrus
+            .AddQueueHandler<Charge, Handler<Charge>>(Topic, Group)
+            .AddQueueHandler<Refund, Handler<Refund>>(Topic, Group));
+
+        _calls.ShouldBe(["Refund: Refund { Id = 1 }", "Charge: Charge { Id = 2 }"]);
+    }
+
+    [Fact]
+    public async Task Handlers_OfWhichOneTakesAnyRecord_StopTheHostAtItsStart()
     {
         InvalidOperationException failure = await Should.ThrowAsync<InvalidOperationException>(() => DrainAsync(static walrus => walrus
             .AddQueueHandler<Paid, Handler<Paid>>(Topic, Group)
-            .AddQueueHandler<Summary, Handler<Summary>>(Topic, Group)));
+            .AddQueueHandler<string, Handler<string>>(Topic, Group)));
 
-        failure.Message.ShouldMention("Paid and Summary", "JsonDerivedType");
+        failure.Message.ShouldMention("several handlers", "String");
     }
+
+    private static void RetryAtOnce(QueueOptions queue) => queue.Backoff = TimeSpan.Zero;
 
     private async Task DrainAsync(Action<WalrusBuilder> addHandlers)
     {
@@ -134,7 +188,12 @@ public sealed class RecordTypeTests : TypedClientFixture
 
     private sealed record Shipped(int Id) : OrderEvent(Id);
 
+    [RecordTypeName("Placed")]
     private sealed record Summary(int Id);
+
+    private sealed record Charge(int Id);
+
+    private sealed record Refund(int Id);
 
     private sealed class Handler<T>(ConcurrentQueue<string> calls) : IRecordHandler<T>
     {

@@ -64,8 +64,7 @@ public sealed partial class StoredValueTests : TypedClientFixture
     [Fact]
     public async Task Value_ThatWouldLoseData_IsRejectedWithTheFix()
     {
-        await ProduceAsync(new Envelope(new Marker()), new Envelope(new Marker()));
-
+        await ShouldFailAsync(new Envelope(new Marker()), "JsonDerivedType(typeof(Marker)");
         await ShouldFailAsync(new Envelope(new Paid("a", 1)), "JsonDerivedType(typeof(Paid)");
         await ShouldFailAsync<List<Event>>([new Paid("a", 1)], "declared as Event");
         await ShouldFailAsync(new Secretive(1), "JsonInclude");
@@ -73,7 +72,8 @@ public sealed partial class StoredValueTests : TypedClientFixture
         await ShouldFailAsync(new TwoNames(), "ProduceAsync<IFirst>");
         await Should.ThrowAsync<NotSupportedException>(() => ProduceAsync<OrderEvent>(new Unlisted("a", 1)));
 
-        (await StoredAsync()).ShouldBe(["""{"event":{}}""", """{"event":{}}"""]);
+        await ProduceAsync(new Marker());
+        (await StoredAsync()).ShouldBe(["{}"]);
 
         async Task ShouldFailAsync<T>(T value, string term) =>
             (await Should.ThrowAsync<InvalidOperationException>(() => ProduceAsync<T>([value]))).Message.ShouldMention(term);

@@ -9,8 +9,11 @@ internal sealed class DatabaseFaults : DbCommandInterceptor, IDbTransactionInter
     private Func<Task>? _beforeDelete;
     private int _failsBeforeCommit;
     private int _failsAfterCommit;
+    private int _deletes;
 
     public TimeSpan ReadDelay { get; set; }
+
+    public int Deletes => _deletes;
 
     public void BeforeNextDelete(Func<Task> action) => _beforeDelete = action;
 
@@ -24,6 +27,7 @@ internal sealed class DatabaseFaults : DbCommandInterceptor, IDbTransactionInter
     {
         bool isDelete = command.CommandText.StartsWith("DELETE", StringComparison.Ordinal)
             && command.CommandText.Contains("walrus_outbox", StringComparison.Ordinal);
+        Interlocked.Add(ref _deletes, isDelete ? 1 : 0);
         if (isDelete && Interlocked.Exchange(ref _beforeDelete, null) is { } action)
         {
             await action();

@@ -21,10 +21,12 @@ internal sealed class Shop(WalrusCluster cluster, Action<DbContextOptionsBuilder
     /// <summary>What <see cref="Handler"/> does after it has added a note with the record's value.</summary>
     public Func<QueueRecord<string>, ShopContext, Task> Script { get; set; } = static (_, _) => Task.CompletedTask;
 
-    public static async Task<Shop> CreateAsync(IDatabases databases, params WalrusTopic[] topics)
+    public static Task<Shop> CreateAsync(IDatabases databases, params WalrusTopic[] topics) => CreateAsync(databases, nodes: 1, topics);
+
+    public static async Task<Shop> CreateAsync(IDatabases databases, int nodes, params WalrusTopic[] topics)
     {
         Action<DbContextOptionsBuilder> database = databases.Next();
-        Shop shop = new(await WalrusCluster.StartAsync(new WalrusBrokerOptions { Topics = topics }, nodes: 1), database);
+        Shop shop = new(await WalrusCluster.StartAsync(new WalrusBrokerOptions { Topics = topics }, nodes), database);
         await using ShopContext db = shop.OpenDatabase();
         await db.Database.EnsureCreatedAsync();
         return shop;

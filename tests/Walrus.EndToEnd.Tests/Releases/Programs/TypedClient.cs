@@ -9,7 +9,7 @@ string customer = args[2];
 if (args[1] == "fakes")
 {
     await Shop.ProduceAsync(new FakeProducer(), customer);
-    QueueRecord<OrderLine> record = new(customer, new OrderLine { Item = "clams" }) { DeliveryCount = 2 };
+    QueueRecord<OrderPlaced> record = new(customer, new OrderPlaced { Item = "clams" }) { DeliveryCount = 2 };
     await new Billing(new Ledger()).HandleAsync(record, CancellationToken.None);
     Console.WriteLine($"handler: {record.Outcome}, {record.RejectReason}");
     await Shop.ConsumeAsync(new FakeConsumer(), new FakeReader(customer), customer);
@@ -26,7 +26,7 @@ WalrusBuilder walrus = builder.Services.AddWalrus(args[0], options => options.Co
     .AddSerializer<Money, MoneySerializer>();
 if (args[1] == "consume")
 {
-    walrus.AddQueueHandler<OrderLine, Billing>(
+    walrus.AddQueueHandler<OrderPlaced, Billing>(
         "orders", "billing", builder.Configuration.GetSection("Billing"), queue => queue.OrderByKey = true);
 }
 
@@ -42,7 +42,7 @@ else
     await ledger.LastOrder.Task;
     ledger.Lines.ForEach(Console.WriteLine);
     IRecordReader reader = host.Services.GetRequiredService<IRecordReader>();
-    TopicRecord<OrderLine> letter = await reader.ReadAsync<OrderLine>("billing.dead").SingleAsync(record => record.Key == customer);
+    TopicRecord<OrderPlaced> letter = await reader.ReadAsync<OrderPlaced>("billing.dead").SingleAsync(record => record.Key == customer);
     Console.WriteLine($"dead letter: {letter.Value.Item}, {letter.Headers["__dlq.errors.message"]}");
     await foreach (TopicRecord<string> record in reader.ReadAsync<string>("orders").Concat(reader.ReadAsync<string>("payments")))
     {
@@ -61,13 +61,13 @@ internal static class Shop
 {
     public static async Task ProduceAsync(IRecordProducer producer, string customer)
     {
-        await producer.ProduceBatchAsync<OrderPlaced>("orders",
+        await producer.ProduceBatchAsync<Sales.OrderPlaced>("orders",
         [
-            new(customer, new OrderPlaced("herrings", 2, "Oslo")) { Headers = { ["source"] = "web" } },
-            new(customer, new OrderPlaced("clams", 0, "Oslo")),
+            new(customer, new Sales.OrderPlaced("herrings", 2, "Oslo")) { Headers = { ["source"] = "web" } },
+            new(customer, new Sales.OrderPlaced("clams", 0, "Oslo")),
         ]);
         await producer.ProduceAsync("orders", customer, new { Item = "shrimps", Quantity = 3 });
-        await producer.ProduceAsync<IShopEvent>("orders", customer, new OrderShipped("mussels", 6, "Bergen"));
+        await producer.ProduceAsync<IShopEvent>("orders", customer, new Shipping.OrderPlaced("mussels", 6, "Bergen"));
         await producer.ProduceAsync("payments", new ProducerRecord<Money>(customer, new Money(12, "EUR")));
         await producer.ProduceAsync("notes", customer, $"thanks, {customer}");
     }
@@ -88,7 +88,7 @@ internal static class Shop
         await processing;
         Console.WriteLine($"processed: {await note.Task}");
 
-        List<string> items = await reader.ReadAsync<OrderLine>("orders", new ReaderOptions { Start = StartPosition.Earliest })
+        List<string> items = await reader.ReadAsync<OrderPlaced>("orders", new ReaderOptions { Start = StartPosition.Earliest })
             .Where(record => record.Key == customer).Select(record => record.Value.Item).ToListAsync();
         Console.WriteLine($"read: {string.Join(' ', items)}");
 
@@ -101,15 +101,21 @@ internal static class Shop
 }
 
 // The producer's classes.
-internal sealed record OrderPlaced(string Item, int Quantity, string Shop);
+internal static class Sales
+{
+    internal sealed record OrderPlaced(string Item, int Quantity, string Shop);
+}
 
-[JsonDerivedType(typeof(OrderShipped), "shipped")]
+[JsonDerivedType(typeof(Shipping.OrderPlaced), "shipped")]
 internal interface IShopEvent;
 
-internal sealed record OrderShipped(string Item, int Quantity, string Shop) : IShopEvent;
+internal static class Shipping
+{
+    internal sealed record OrderPlaced(string Item, int Quantity, string Shop) : IShopEvent;
+}
 
-// The consumer's class for the same JSON. It has no Shop, and knows no $type.
-internal sealed class OrderLine
+// The consumer's class of the same name. It has no Shop, and knows no $type.
+internal sealed class OrderPlaced
 {
     public required string Item { get; init; }
 
@@ -137,11 +143,11 @@ internal sealed class Ledger
     public TaskCompletionSource LastOrder { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
-internal sealed class Billing(Ledger ledger) : IRecordHandler<OrderLine>
+internal sealed class Billing(Ledger ledger) : IRecordHandler<OrderPlaced>
 {
-    public Task HandleAsync(QueueRecord<OrderLine> record, CancellationToken cancellationToken)
+    public Task HandleAsync(QueueRecord<OrderPlaced> record, CancellationToken cancellationToken)
     {
-        OrderLine order = record.Value;
+        OrderPlaced order = record.Value;
         string source = record.Headers["source"] ?? "none";
         ledger.Lines.Add($"handled: {record.Key} {order.Quantity} {order.Item}, attempt {record.DeliveryCount}, source {source}");
         if (order.Quantity == 0)
@@ -190,5 +196,5 @@ internal sealed class FakeReader(string key) : IRecordReader
 {
     public IAsyncEnumerable<TopicRecord<T>> ReadAsync<T>(
         string topic, ReaderOptions? options = null, CancellationToken cancellationToken = default) =>
-        new[] { new TopicRecord<T>(key, (T)(object)new OrderLine { Item = "fake" }) { Topic = topic } }.ToAsyncEnumerable();
+        new[] { new TopicRecord<T>(key, (T)(object)new OrderPlaced { Item = "fake" }) { Topic = topic } }.ToAsyncEnumerable();
 }
