@@ -72,19 +72,20 @@ public sealed class BlockCacheTests : IDisposable
     {
         using BlockCache cache = new(_disk, 2 * MiB, _time);
         CachedFile file = new(cache, _disk);
-        for (int index = 0; index < 10; index++)
+
+        // With these gaps, no prefetch competes for the small cache.
+        for (int index = 0; index < 10; index += 2)
         {
             ShouldRead(file, index * MiB, MiB);
         }
 
-        int before = _disk.BufferedReads;
         file.UsesPageCache(0).ShouldBeTrue();
         ShouldRead(file, 0, MiB);
-        _disk.BufferedReads.ShouldBe(before + 1);
+        _disk.BufferedReads.ShouldBe(1);
 
         _time.Advance(TimeSpan.FromMinutes(5));
         ShouldRead(file, 0, Block.Bytes);
-        _disk.BufferedReads.ShouldBe(before + 1);
+        _disk.BufferedReads.ShouldBe(1);
     }
 
     [Fact]
