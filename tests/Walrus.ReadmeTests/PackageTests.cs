@@ -30,7 +30,10 @@ public sealed class PackageTests : IDisposable
         incomplete.ShouldBeEmpty();
         Directory.EnumerateFiles(packages, "*.snupkg").Count().ShouldBeGreaterThan(8);
 
-        IReadOnlyList<string> block = MarkedText.Block(RepositoryFile.Read("README.md"), "packages");
+        // A later release of another package must not change this commit's result.
+        const string Kafka = "Confluent.Kafka";
+        IEnumerable<string> block = MarkedText.Block(RepositoryFile.Read("README.md"), "packages")
+            .Select(static line => line.EndsWith(Kafka, StringComparison.Ordinal) ? $"{line} --version {VersionOf(Kafka)}" : line);
         await File.WriteAllLinesAsync(
             Path.Combine(_sandbox.Folder, "Program.cs"), MarkedText.Region(RepositoryFile.Read("samples/InProcess/Program.cs")));
         Finished program = await RunAsync([.. block, "cp ../Program.cs .", "dotnet run"]);

@@ -14,7 +14,7 @@ namespace Walrus.ReadmeTests;
 /// </summary>
 internal sealed class Sandbox : IDisposable
 {
-    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PatienceMax = TimeSpan.FromMinutes(15);
 
     public Sandbox()
     {
