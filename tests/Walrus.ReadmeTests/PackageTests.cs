@@ -229,13 +229,13 @@ public sealed class PackageTests : IDisposable
             var prices = await admin.DescribeConfigsAsync([new() { Type = K.Admin.ResourceType.Topic, Name = "prices" }]);
             using var producer = new K.ProducerBuilder<K.Null, string>(kafka).Build();
             var first = await producer.ProduceAsync(new K.TopicPartition("orders", 2), new() { Value = "one herring" });
-            var walrus = builder.Build().Services.GetRequiredService<WalrusClient>();
-            var second = await walrus.PutAsync("orders", new EntryData("two herrings"), partition: 2);
+            var walrus = builder.Build().Services.GetRequiredService<IRecordProducer>();
+            var second = await walrus.ProduceAsync("orders", new ProducerRecord<string>(null, "two herrings") { Partition = 2 });
             bool isSame = kafka.BootstrapServers == settings["LOG_BOOTSTRAPSERVERS"]
                 && kafka.BootstrapServers == $"{settings["LOG_HOST"]}:{settings["LOG_PORT"]}";
             string subjects = await new HttpClient().GetStringAsync(settings["LOG_SCHEMAREGISTRYURL"] + "/subjects");
             string described = $"{string.Join(", ", topics)} {prices[0].Entries["cleanup.policy"].Value}";
-            File.AppendAllText("../said", $"offsets {first.Offset} {second?.Offset}; {described}; {isSame} {subjects}\n");
+            File.AppendAllText("../said", $"offsets {first.Offset} {second.Offset}; {described}; {isSame} {subjects}\n");
             """);
         await WriteProjectAsync("host", "Microsoft.NET.Sdk", "Walrus.Aspire", $$"""
             var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
