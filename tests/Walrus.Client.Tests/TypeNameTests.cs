@@ -59,7 +59,7 @@ public abstract partial class TypeNameTests(JsonSerializerContext? context)
     public async Task Class_WithTheNameOfOneInAnotherClass_IsAnotherType()
     {
         await ShouldBeUnknownAsync<Orders.Created, Users.Created>(new(1), "Orders+Created");
-        await ShouldBeUnknownAsync<Door, Account>(new Door.Opened(), "Opened");
+        await ShouldBeUnknownAsync<Ticket, Account>(new Ticket.Opened(), "Opened");
 
         (await _values.ReadAsync<Users.Created>("""{"user":1}""", new() { [Header] = "Created" })).User.ShouldBe(1);
     }
@@ -118,9 +118,9 @@ public abstract partial class TypeNameTests(JsonSerializerContext? context)
 
     private sealed record Bad<T>(string Reason) : Result<T>;
 
-    private closed record Door
+    private closed record Ticket
     {
-        public sealed record Opened : Door;
+        public sealed record Opened : Ticket;
     }
 
     private closed record Account
