@@ -34,9 +34,10 @@ public sealed class JsonReadBackTests
     [Fact]
     public async Task Record_WithoutAMemberWhoseInitializerCannotRun_IsInvalid()
     {
-        (await Should.ThrowAsync<JsonException>(() => _values.ReadAsync<Basket>("""{"owner":"7"}"""))).Message.ShouldContain("items");
+        JsonException invalid = await Should.ThrowAsync<JsonException>(() => _values.ReadAsync<Basket>("""{"owner":"7"}"""));
 
-        (await _values.ReadAsync<Basket>("""{"owner":"7","items":[]}""")).Note.ShouldBeNull();
+        invalid.Message.ShouldContain("items");
+        invalid.Message.ShouldContain("note");
     }
 
     [Fact]

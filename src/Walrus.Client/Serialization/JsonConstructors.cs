@@ -70,11 +70,13 @@ internal static class JsonConstructors
     /// <summary>No initializer has run, so a member that an older record lacks would not get its default.</summary>
     private static void RequireMembers(JsonTypeInfo contract)
     {
-        bool omitsDefaults = contract.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault;
+        JsonIgnoreCondition omitted = contract.Options.DefaultIgnoreCondition;
         foreach (JsonPropertyInfo property in contract.Properties)
         {
-            bool isAlwaysWritten = !omitsDefaults && property is { Get: not null, ShouldSerialize: null, IsExtensionData: false };
-            property.IsRequired |= isAlwaysWritten && property is { Set: not null, IsGetNullable: false };
+            bool mayBeOmitted = omitted == JsonIgnoreCondition.WhenWritingDefault
+                || (omitted == JsonIgnoreCondition.WhenWritingNull && property.IsGetNullable)
+                || property.ShouldSerialize is not null;
+            property.IsRequired |= !mayBeOmitted && property is { Get: not null, Set: not null, IsExtensionData: false };
         }
     }
 }
