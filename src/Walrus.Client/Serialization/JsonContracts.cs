@@ -33,6 +33,8 @@ internal sealed class JsonContracts
 
     public JsonSerializerOptions Options { get; }
 
+    public JsonComparers Comparers { get; } = new();
+
     /// <summary>Returns null if reflection is disabled and no JSON context has the type.</summary>
     public JsonTypeInfo? Find(Type type)
     {
@@ -67,13 +69,14 @@ internal sealed class JsonContracts
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns IsReflectionEnabledByDefault off.")]
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native AOT turns IsReflectionEnabledByDefault off.")]
-    private static JsonSerializerOptions Complete(JsonSerializerOptions json, IJsonTypeInfoResolver resolver, bool includesFields)
+    private JsonSerializerOptions Complete(JsonSerializerOptions json, IJsonTypeInfoResolver resolver, bool includesFields)
     {
         JsonSerializerOptions options = new(json)
         {
             TypeInfoResolver = resolver
                 .WithAddedModifier(new JsonClosedTypes(resolver).AddTo)
                 .WithAddedModifier(new JsonSetters(resolver).AddTo)
+                .WithAddedModifier(Comparers.AddTo)
                 .WithAddedModifier(JsonLossCheck.AddTo)
                 .WithAddedModifier(JsonUnionCheck.AddTo),
             IncludeFields = includesFields,

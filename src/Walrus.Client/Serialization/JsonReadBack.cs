@@ -6,13 +6,18 @@ using System.Text.Json.Serialization.Metadata;
 namespace Walrus.Client;
 
 /// <summary>Reads a value's JSON as a handler would, and throws unless the result equals the value.</summary>
-internal static class JsonReadBack
+internal sealed class JsonReadBack(JsonComparers comparers)
 {
     private const string Alternative =
         "To send JSON that only other programs read, convert the value with JsonSerializer.SerializeToElement.";
 
-    public static void Require(object value, byte[] json, JsonTypeInfo contract)
+    private const string ComparerPath = ".Comparer";
+
+    /// <summary>Returns the value's JSON.</summary>
+    public byte[] Write(object value, JsonTypeInfo contract)
     {
+        long comparersBefore = comparers.Written;
+        byte[] json = JsonContracts.Write(value, contract);
         object? copy;
         try
         {
@@ -26,18 +31,22 @@ internal static class JsonReadBack
 
         // Equal JSON is the usual case. A lone surrogate is written as U+FFFD, so its copy has equal JSON too.
         bool mayHaveReplacements = json.AsSpan().IndexOf("\\uFFFD"u8) >= 0 || json.AsSpan().IndexOf("\uFFFD"u8) >= 0;
-        if (!mayHaveReplacements && IsWrittenAs(copy, json, contract))
+        if (!mayHaveReplacements && comparers.Written == comparersBefore && IsWrittenAs(copy, json, contract))
         {
-            return;
+            return json;
         }
 
-        if (FindDifference(value, copy, contract, contract.Options.MaxDepth is > 0 and int depth ? depth : 64) is { } path)
+        if (FindDifference(value, copy, contract, contract.Options.MaxDepth is > 0 and int depth ? depth : 64) is not { } path)
         {
-            throw new InvalidOperationException(
-                $"A handler would get another value for {value.GetType().Name}{path}. Text must be valid Unicode, and a local time "
-                    + "must exist. Otherwise give the member or the state behind it a setter or a constructor parameter of its name, "
-                    + $"or add [JsonIgnore] to it. {Alternative}");
+            return json;
         }
+
+        string fix = path.EndsWith(ComparerPath, StringComparison.Ordinal)
+            ? "JSON does not store a comparer. Pass it in the initializer of a property with a setter, or copy the items to a collection "
+                + "without one."
+            : "Text must be valid Unicode, and a local time must exist. Otherwise give the member or the state behind it a setter or a "
+                + "constructor parameter of its name, or add [JsonIgnore] to it.";
+        throw new InvalidOperationException($"A handler would get another value for {value.GetType().Name}{path}. {fix} {Alternative}");
     }
 
     private static bool IsWrittenAs(object? copy, byte[] json, JsonTypeInfo contract)
@@ -53,7 +62,7 @@ internal static class JsonReadBack
     }
 
     /// <summary>Returns the path of a difference, which is empty if the values themselves differ, or null if there is none.</summary>
-    private static string? FindDifference(object? sent, object? read, JsonTypeInfo contract, int depth)
+    private string? FindDifference(object? sent, object? read, JsonTypeInfo contract, int depth)
     {
         if (sent is null || read is null || sent is string)
         {
@@ -63,6 +72,7 @@ internal static class JsonReadBack
         return contract.Kind switch
         {
             _ when depth == 0 => null, // Only a ReferenceHandler writes a cycle.
+            _ when comparers.IsLost(sent, read, contract) => ComparerPath,
             JsonTypeInfoKind.Object => CompareMembers(sent, read, contract.Options, depth - 1),
             JsonTypeInfoKind.Dictionary when (sent, read) is (IDictionary left, IDictionary right) =>
                 CompareEntries(left, right, ItemsOf(contract), depth - 1),
@@ -72,7 +82,7 @@ internal static class JsonReadBack
         };
     }
 
-    private static string? CompareMembers(object sent, object read, JsonSerializerOptions options, int depth)
+    private string? CompareMembers(object sent, object read, JsonSerializerOptions options, int depth)
     {
         Type type = JsonMembers.WithoutProxy(sent.GetType());
         if (read.GetType() != type)
@@ -116,7 +126,7 @@ internal static class JsonReadBack
         }
     }
 
-    private static string? CompareEntries(IDictionary sent, IDictionary read, JsonTypeInfo values, int depth)
+    private string? CompareEntries(IDictionary sent, IDictionary read, JsonTypeInfo values, int depth)
     {
         foreach (DictionaryEntry entry in sent)
         {
@@ -129,11 +139,11 @@ internal static class JsonReadBack
         return sent.Count == read.Count ? null : "";
     }
 
-    private static string? CompareItems(IEnumerable sent, IEnumerable read, JsonTypeInfo items, int depth)
+    private string? CompareItems(IEnumerable sent, IEnumerable read, JsonTypeInfo items, int depth)
     {
         object?[] left = [.. sent];
         object?[] right = [.. read];
-        if (JsonTypeNames.SelfAndAncestors(read.GetType()).Exists(IsSet))
+        if (JsonComparers.IsSet(read.GetType()))
         {
             left = [.. left.OrderBy(item => ToJson(item, items).GetRawText(), StringComparer.Ordinal)];
             right = [.. right.OrderBy(item => ToJson(item, items).GetRawText(), StringComparer.Ordinal)];
@@ -146,8 +156,6 @@ internal static class JsonReadBack
 
         string? path = left.Zip(right, (one, other) => FindDifference(one, other, items, depth)).OfType<string>().FirstOrDefault();
         return path is null ? null : $"[]{path}";
-
-        static bool IsSet(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlySet<>);
     }
 
     private static JsonTypeInfo ItemsOf(JsonTypeInfo collection) => collection.Options.GetTypeInfo(collection.ElementType!);

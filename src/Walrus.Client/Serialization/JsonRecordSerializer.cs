@@ -15,6 +15,7 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 {
     private readonly ConcurrentDictionary<Type, Choice> _choices = [];
     private readonly JsonContracts _json;
+    private readonly JsonReadBack _readBack;
     private readonly IReadOnlyDictionary<Type, CustomSerializer> _custom;
     private readonly JsonTypeInfo<T> _declared;
 
@@ -22,6 +23,7 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
     public JsonRecordSerializer(JsonContracts json, IReadOnlyDictionary<Type, CustomSerializer> custom)
     {
         _json = json;
+        _readBack = new JsonReadBack(json.Comparers);
         _custom = custom;
         _declared = (JsonTypeInfo<T>)ContractOf(typeof(T));
         Names = JsonTypeNames.Of(typeof(T), json);
@@ -39,15 +41,15 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         }
 
         Choice choice = _choices.GetOrAdd(actual, static (type, self) => self.Choose(type), this);
-        byte[] json = JsonContracts.Write(value, choice.Contract);
 
         // JSON that is passed on keeps the name in its headers. Any other value replaces a name that was copied from another record.
-        if (value is not (JsonElement or JsonDocument or JsonNode))
+        if (value is JsonElement or JsonDocument or JsonNode)
         {
-            JsonReadBack.Require(value, json, choice.Contract);
-            SetName(context.Headers, NameOfCase(value, choice.Contract) ?? choice.Name);
+            return new(JsonContracts.Write(value, choice.Contract));
         }
 
+        byte[] json = _readBack.Write(value, choice.Contract);
+        SetName(context.Headers, NameOfCase(value, choice.Contract) ?? choice.Name);
         return new(json);
     }
 
