@@ -82,6 +82,26 @@ public sealed class PostgresOutboxTests(PostgresDatabases databases) : OutboxTes
     }
 
     [Fact]
+    public async Task TransactionScope_ThatWritesWithoutSavingAnEarlierRecord_IsAborted()
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartAsync();
+
+        Task deleting = app.RunInStrategyAsync(static async (db, outbox) =>
+        {
+            db.Notes.Add(new Note("herrings"));
+            await db.SaveChangesAsync();
+            outbox.Add("orders", "7", "deleted");
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await db.Notes.ExecuteDeleteAsync();
+            scope.Complete();
+        });
+
+        (await Should.ThrowAsync<TransactionAbortedException>(deleting)).InnerException!.Message.ShouldMention("orders", "SaveChanges");
+        (await shop.QueryAsync(static db => db.Notes.AnyAsync())).ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Save_ThatIsRetriedAfterACommitWithALostResponse_IsHandledOnce()
     {
         await using Shop shop = await CreateShopAsync();

@@ -24,14 +24,19 @@ internal sealed class AddedRecords : IResettableService, IDisposable
     {
         AwaitsCommit = true;
         _use ??= new Use(db.ChangeTracker, db.GetType().Name, log);
-        if ((db.Database.GetEnlistedTransaction() ?? Transaction.Current) is { } ambient && ambient != _use.Enlisted)
+        Enlist(db);
+        return ++_use.Count;
+    }
+
+    /// <summary>Makes the ambient transaction, if any, depend on the saving of this context's records.</summary>
+    public void Enlist(DbContext db)
+    {
+        if (_use is not null && (db.Database.GetEnlistedTransaction() ?? Transaction.Current) is { } ambient && ambient != _use.Enlisted)
         {
             // With an ordinary enlistment beside its own, Npgsql would need a two-phase commit.
             ambient.EnlistVolatile(_use, EnlistmentOptions.EnlistDuringPrepareRequired);
             _use.Enlisted = ambient;
         }
-
-        return ++_use.Count;
     }
 
     /// <summary>Returns a record that the context tracks and has not inserted, or null.</summary>

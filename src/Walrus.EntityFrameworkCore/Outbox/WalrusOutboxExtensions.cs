@@ -42,7 +42,7 @@ public static class WalrusOutboxExtensions
         services.AddKeyedSingleton(context, (provider, _) => new OutboxServices(provider, context));
         services.ConfigureDbContext<TContext>((provider, options) =>
         {
-            options.AddInterceptors(Find(provider).Commits);
+            options.AddInterceptors(Find(provider).Commits, StatementWatcher.Instance);
             ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxOptionsExtension());
         });
         services.AddSingleton<IHostedService>(provider => new OutboxRelay(Find(provider)));
