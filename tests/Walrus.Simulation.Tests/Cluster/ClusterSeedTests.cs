@@ -129,6 +129,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_400_837)] // The check gave a small key map too little time for its passes over a long log.
     [InlineData(200_400_872)] // The check expected a record to return although its accept had an unknown outcome.
     [InlineData(200_402_443)] // A reassigned partition returned to a node with a slow disk, and failed over again.
+    [InlineData(260_000_257)] // While a node rejoined after the loss of its disk, one wrong clock set a segment's arrival time.
     [Trait("Run", "long")]
     [Trait("Gate", "yes")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>

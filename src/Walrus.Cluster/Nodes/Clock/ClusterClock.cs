@@ -59,8 +59,20 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     /// Returns a time to store as an arrival time, or null if an unreachable or unreliable clock could still change it. The cluster time is
     /// unsuitable, because it is too early if one node is down and another's clock is behind.
     /// </summary>
-    public async Task<EntryTimestamp?> ReadConfirmedAsync(CancellationToken cancellationToken) =>
-        Confirm(await QueryAsync(NodesOf(view.State), cancellationToken));
+    public async Task<EntryTimestamp?> ReadConfirmedAsync(CancellationToken cancellationToken)
+    {
+        ClusterMetadata state = view.State;
+        long?[] clocks = await QueryAsync(NodesOf(state), cancellationToken);
+
+        // Two clocks cannot outvote each other. A node that rejoins after the loss of its disk is the third.
+        if (clocks is [> 0 and long one, > 0 and long other] && Math.Abs(one - other) > Tolerance.TotalMilliseconds)
+        {
+            IEnumerable<NodeId> joining = from node in state.Nodes.Values where node.Status == NodeStatus.Joining select node.Id;
+            clocks = [.. clocks, .. await QueryAsync(joining, cancellationToken)];
+        }
+
+        return Confirm(clocks);
+    }
 
     /// <summary>Returns how far the clock of each node that responds is ahead of this node's, to within half a second.</summary>
     public async Task<(NodeId Node, TimeSpan Ahead)[]> MeasureAsync(CancellationToken cancellationToken)
