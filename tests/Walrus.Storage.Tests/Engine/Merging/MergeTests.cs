@@ -75,8 +75,10 @@ public sealed class MergeTests
         store.Merging = new MergeThresholds(PacksMin: 2);
         engine = store.Open();
         log = engine.Topics[0].Partitions[0];
-        await log.FillAsync(100, TendedStore.Length, first: 200);
         await TendedStore.UntilAsync(() => store.Packs.Count < 6, "the others are merged");
+
+        // How many packs these leave depends on when each merge begins.
+        await log.FillAsync(100, TendedStore.Length, first: 200);
         store.Packs.ShouldContain(damaged);
         await TendedStore.UntilAsync(() => store.Log.Lines.Any(line => line.Contains(damaged, StringComparison.Ordinal)), "it is logged");
         engine.State.ShouldBe(EngineState.Open);
