@@ -65,7 +65,7 @@ public sealed class JsonComparerTests
         public HashSet<string> Tags { get; set; } = None;
     }
 
-    private sealed class Request
+    public sealed class Request
     {
         private readonly HashSet<string> _grants = new(StringComparer.OrdinalIgnoreCase);
 
