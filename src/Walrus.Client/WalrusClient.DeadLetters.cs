@@ -5,7 +5,7 @@ namespace Walrus.Client;
 public sealed partial class WalrusClient
 {
     /// <summary>Counts a queue's open dead letters by reason, and lists the first of them.</summary>
-    /// <exception cref="WalrusException">The request failed, or the group has no dead-letter topic.</exception>
+    /// <exception cref="WalrusException">The request failed, or the queue does not exist.</exception>
     public async Task<DeadLetterListDocument> ListDeadLettersAsync(
         ListDeadLettersRequest request, CancellationToken cancellationToken = default)
     {
@@ -30,15 +30,14 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>
-    /// Appends the records of a queue's open dead letters to their topic again. After an interruption, the next call resumes and may
-    /// duplicate some records.
+    /// Returns a queue's open dead letters to that queue, which alone gets them. Each returns once, even if calls fail or overlap.
     /// </summary>
-    /// <exception cref="WalrusException">The request failed, or the group has no dead-letter topic.</exception>
+    /// <exception cref="WalrusException">The request failed, or the queue does not exist.</exception>
     public Task<DeadLetterRetryDocument> RetryDeadLettersAsync(string topic, string group, CancellationToken cancellationToken = default) =>
         RetryDeadLettersAsync(new RetryDeadLettersRequest(topic, group), cancellationToken);
 
     /// <summary>Like the other overload, for the letters that a filter selects, or for one letter with an edited value.</summary>
-    /// <exception cref="WalrusException">The request failed, or the group has no dead-letter topic.</exception>
+    /// <exception cref="WalrusException">The request failed, or the queue does not exist.</exception>
     public async Task<DeadLetterRetryDocument> RetryDeadLettersAsync(
         RetryDeadLettersRequest request, CancellationToken cancellationToken = default)
     {
@@ -46,9 +45,9 @@ public sealed partial class WalrusClient
         DeadLetterRetryDocument total = new(0, 0, request.Until);
         do
         {
+            RetryDeadLettersRequest rest = request with { Until = total.Until, Limit = request.Limit - total.Republished };
             DeadLetterRetryDocument step = ParseDocument(
-                await AdminAsync(request with { Until = total.Until }, cancellationToken).ConfigureAwait(false),
-                ProtocolJson.Default.DeadLetterRetryDocument);
+                await AdminAsync(rest, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.DeadLetterRetryDocument);
             total = step with { Republished = total.Republished + step.Republished, Missing = total.Missing + step.Missing };
         }
         while (total.Until is not null);

@@ -19,7 +19,7 @@ public sealed partial class WalrusClient
 
     internal bool IsDisposed { get; private set; }
 
-    /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none.</summary>
+    /// <summary>Makes entries dead letters.</summary>
     /// <inheritdoc cref="AckAsync"/>
     internal Task<SettledReceipts> RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
@@ -40,6 +40,9 @@ public sealed partial class WalrusClient
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task CreateQueueAsync(string topic, string group, int partitions = 1, CancellationToken cancellationToken = default) =>
         AdminAsync(new CreateQueueRequest(topic, group, partitions), cancellationToken);
+
+    internal async Task<DeclaredQueueDocument> DeclareQueueAsync(DeclareQueueRequest request, CancellationToken cancellationToken) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.DeclaredQueueDocument);
 
     /// <summary>Returns the number of a queue's open dead letters, and the records that await a retry.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -77,8 +80,8 @@ public sealed partial class WalrusClient
         return SettleAsync(RequestKind.Release, topic, request, cancellationToken);
     }
 
-    /// <summary>Releases a record that has failed. A <paramref name="delay"/> replaces the group's backoff.</summary>
-    internal Task<SettledReceipts> ReleaseFailedAsync(Delivery delivery, TimeSpan? delay, string? reason)
+    /// <summary>Releases or rejects a record that has failed. A <paramref name="delay"/> replaces the group's backoff.</summary>
+    internal Task<SettledReceipts> FailAsync(RequestKind kind, Delivery delivery, TimeSpan? delay, string? reason, string? error)
     {
         GroupRequest request = new()
         {
@@ -86,8 +89,9 @@ public sealed partial class WalrusClient
             Receipts = [delivery.Entry.Receipt],
             Delay = delay is { } time ? TimeSpan.FromMilliseconds(Math.Ceiling(time.TotalMilliseconds)) : null,
             Reason = reason,
+            Error = error,
         };
-        return SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None);
+        return SettleAsync(kind, delivery.Topic, request, CancellationToken.None);
     }
 
     /// <summary>Renews the locks of suspect records, and reports that they now run alone.</summary>

@@ -123,7 +123,7 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
         PartitionRead read = default;
         try
         {
-            read = await reader.LendAsync(partition, from, ScheduleMachine.BatchBytes, stop);
+            read = await reader.LendToAsync(group: null, partition, from, ScheduleMachine.BatchBytes, stop);
             if (read.Status is not (PartitionReadStatus.Entries or PartitionReadStatus.AtEnd))
             {
                 return Attempt<PartitionRead>.Failed(ErrorTexts.Unavailable(read.Reason ?? $"offset {from} is not readable"));

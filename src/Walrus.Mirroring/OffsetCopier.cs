@@ -2,23 +2,24 @@ using Walrus.Protocol;
 
 namespace Walrus.Mirroring;
 
-/// <summary>Copies the offsets of groups and cursors, but never past the target's end offsets. Not thread-safe.</summary>
+/// <summary>
+/// Copies the lowest unfinished offset of each group and cursor, but never past the target's end offsets. Only a promotion copies a
+/// queue's exact state. Not thread-safe.
+/// </summary>
 internal sealed class OffsetCopier(MirrorContext context)
 {
     /// <summary>The estimated size at which a request is split.</summary>
     private const int RequestBytes = 256 * 1024;
 
-    /// <summary>The target acknowledges a queue's finished records one by one, so only the promotion copies more than these.</summary>
-    private const long FinishedRecordsMax = 100_000;
-
     /// <summary>Unchanged offsets are committed again after this time, so that they do not expire on the target.</summary>
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromHours(1);
 
+    private readonly LetterBarrier _barrier = new(context);
     private Dictionary<(string Group, ReaderKind Kind, long Topic, int First), (MirrorOffsetsRequest Request, long Time)> _committed = [];
 
     /// <summary>
-    /// Whether this is the copy right before the promotion. Only that has delivery counts, because the target would try to write pending
-    /// dead letters to a topic that is still read-only. Only that starts a share group in a partition that it has not fetched yet.
+    /// Whether this is the copy right before the promotion. Only that has the finished records above a queue's offset and its delivery
+    /// counts. Only that starts a share group in a partition that it has not fetched yet.
     /// </summary>
     public bool IsFinal { get; set; }
 
@@ -26,10 +27,11 @@ internal sealed class OffsetCopier(MirrorContext context)
     /// <remarks><paramref name="progress"/> must be older than <paramref name="readers"/>.</remarks>
     public async Task<List<string>> CopyAsync(SourceReaders readers, MirrorProgress progress, CancellationToken cancellationToken)
     {
-        List<string> problems = [.. readers.Groups.Where(static one => one.Error is not null).Select(one => $"{one.Title}: {one.Error}")];
+        (List<SourceGroup> groups, List<string> problems) = await _barrier.AdmitAsync(readers, IsFinal, cancellationToken);
+        problems.AddRange(groups.Where(static one => one.Error is not null).Select(one => $"{one.Title}: {one.Error}"));
         Dictionary<string, TopicProgress> topics = progress.Topics.ToDictionary(static topic => topic.Topic.Name, StringComparer.Ordinal);
         Dictionary<(string, ReaderKind, long, int), (MirrorOffsetsRequest, long)> committed = [];
-        foreach (SourceGroup group in readers.Groups)
+        foreach (SourceGroup group in groups)
         {
             bool startsAtEnd =
                 readers.Configs.GetValueOrDefault(group.Name)?.GetValueOrDefault("share.auto.offset.reset") is null or "latest";
@@ -38,21 +40,14 @@ internal sealed class OffsetCopier(MirrorContext context)
                 (string, ReaderKind, long, int) key = (group.Name, group.Kind, request.Id, request.Offsets.Keys.Min());
                 bool wasSent = _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last);
 
-                // A commit may arrive after a promotion's final copy, which it must not undo. Only a reset takes progress back.
-                bool onlyAdvances = !IsFinal && !(wasSent && WasReset(request, last.Request));
-
                 // The target can differ from an earlier commit, so the final copy repeats all of them.
                 if (!IsFinal && wasSent && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
                 {
                     committed[key] = last;
                 }
-                else if (await CommitAsync(group, request with { OnlyAdvances = onlyAdvances }, cancellationToken) is { } problem)
+                else if (await CommitAsync(group, request, cancellationToken) is { } problem)
                 {
                     problems.Add($"{group.Title}: {problem}");
-                    if (wasSent)
-                    {
-                        committed[key] = last; // The retry must still notice a reset.
-                    }
                 }
                 else
                 {
@@ -67,23 +62,9 @@ internal sealed class OffsetCopier(MirrorContext context)
 
     private static bool IsCovered(MirrorOffsetsRequest request, MirrorOffsetsRequest sent) => !request.Offsets.Except(sent.Offsets).Any()
         && request.Offsets.Keys.All(number =>
-            (request.Details?.GetValueOrDefault(number) ?? new(), sent.Details?.GetValueOrDefault(number) ?? new()) is var (now, before)
-            && now.Metadata == before.Metadata && (now.Done ?? []).SequenceEqual(before.Done ?? [])
-            && (now.Failures ?? []).SequenceEqual(before.Failures ?? []));
+            request.Details?.GetValueOrDefault(number)?.Metadata == sent.Details?.GetValueOrDefault(number)?.Metadata);
 
-    private static bool WasReset(MirrorOffsetsRequest request, MirrorOffsetsRequest sent) =>
-        request.Offsets.Keys.Any(number => CountFinished(request, number) < CountFinished(sent, number));
-
-    private static long CountFinished(MirrorOffsetsRequest request, int partition)
-    {
-        IReadOnlyList<long> done = request.Details?.GetValueOrDefault(partition)?.Done ?? [];
-        return request.Offsets.GetValueOrDefault(partition) + done.Chunk(2).Sum(static range => range[1] - range[0]);
-    }
-
-    /// <summary>
-    /// Moves a position past the finished records that follow it. The target does that too once the records before them are deleted, and
-    /// would then ignore a lower position together with its finished records.
-    /// </summary>
+    /// <summary>Moves a position past the finished records that follow it.</summary>
     public static long SkipFinished(long position, OffsetDetails? details) =>
         (details?.Done ?? []).Chunk(2).Aggregate(position, static (next, done) => done[0] <= next ? Math.Max(next, done[1]) : next);
 
@@ -116,6 +97,7 @@ internal sealed class OffsetCopier(MirrorContext context)
                 yield return new MirrorOffsetsRequest(offsets.Key, topic!.Topic.Target!.Id, source.Name, numbers)
                 {
                     Kind = source.Kind,
+                    IsFinal = IsFinal,
                     Details = details.Count > 0 ? details : null,
                 };
             }
@@ -140,14 +122,17 @@ internal sealed class OffsetCopier(MirrorContext context)
             return null;
         }
 
-        long until = IsFinal ? end : Math.Min(end, position + FinishedRecordsMax);
+        if (!IsFinal)
+        {
+            return details.Metadata is null ? null : new OffsetDetails(details.Metadata);
+        }
+
         long[] done =
         [
-            .. (details.Done ?? []).Chunk(2).Select(range => new[] { Math.Max(range[0], position), Math.Min(range[1], until) })
+            .. (details.Done ?? []).Chunk(2).Select(range => new[] { Math.Max(range[0], position), Math.Min(range[1], end) })
                 .Where(static range => range[0] < range[1]).SelectMany(static range => range),
         ];
-        long[] failures =
-            [.. (IsFinal ? details.Failures ?? [] : []).Chunk(3).Where(one => one[0] >= position && one[0] < end).SelectMany(one => one)];
+        long[] failures = [.. (details.Failures ?? []).Chunk(3).Where(one => one[0] >= position && one[0] < end).SelectMany(one => one)];
         return details with { Done = done is [] ? null : done, Failures = failures is [] ? null : failures };
     }
 
@@ -160,7 +145,7 @@ internal sealed class OffsetCopier(MirrorContext context)
             if (request.Offsets.Any(offset => stored.Offsets.GetValueOrDefault(offset.Key)
                 > Math.Max(offset.Value, group.Offsets[new(request.Topic, offset.Key)])))
             {
-                context.Warn($"{group.Title} is ahead of the source in {request.Topic}, and keeps its offsets: see `groups reset`");
+                context.Warn($"{group.Title} is in use on the target, where it is ahead of the source in {request.Topic}");
             }
 
             return request.Offsets.All(offset => stored.Offsets.GetValueOrDefault(offset.Key, -1) >= offset.Value) ? null

@@ -181,7 +181,7 @@ internal sealed class Promotion(MirrorContext context)
     private async Task<PromotionResult> FinishAsync(MirrorProgress progress, CancellationToken cancellationToken)
     {
         List<Difference> differences = await context.RetryAsync(token => CopyRestAsync(progress, token), cancellationToken);
-        differences = [.. differences.Where(static one => !one.IsTemporary).Distinct()];
+        differences = [.. differences.Distinct()];
         string[] losses = [.. differences.Where(one => one.IsLoss && !context.AcceptsLosses).Select(static loss => loss.Text)];
         foreach (Difference accepted in differences.ExceptBy(losses, static one => one.Text, StringComparer.Ordinal))
         {
@@ -231,14 +231,6 @@ internal sealed class Promotion(MirrorContext context)
     private async Task<string[]> FindChangesAsync(IReadOnlyList<string> promoted, CancellationToken cancellationToken)
     {
         HashSet<string> names = [.. promoted];
-
-        // Another mirror's commit from before a reset can have arrived after the final copy. An accepted loss would look the same.
-        IReadOnlyList<GroupDetailDocument> copies = [];
-        if (!context.AcceptsLosses)
-        {
-            copies = await context.Target.DescribeGroupsAsync(names, cancellationToken);
-        }
-
         SourceReaders readers = await context.Source.ListGroupsAsync(promoting: FrozenSet<string>.Empty, cancellationToken);
         Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
         IEnumerable<SourceTopic> sources = survey.Topics.Where(topic => names.Contains(topic.Name))
@@ -249,7 +241,6 @@ internal sealed class Promotion(MirrorContext context)
             .. survey.Topics.SelectMany(static topic => new TopicProgress(topic, []).Problems),
             .. GroupProgress.FindMoved(_readers.Groups, readers.Groups, sources)
                 .Select(static group => $"{group} moved on the source during the promotion: set its offsets with `groups reset`"),
-            .. sources.SelectMany(topic => OffsetComparison.FindExcess(topic, readers.Groups, copies)),
         ];
     }
 }

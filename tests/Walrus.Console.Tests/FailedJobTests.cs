@@ -50,7 +50,7 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("0 open dead letters");
         Delivery repaired = (await ReceiveAsync()).ShouldHaveSingleItem();
         repaired.Data.Text.ShouldBe("""{"total":7}""");
-        (await _broker.TestKit.WaitForRecordsAsync("jobs", count: 2))[1].Key.ShouldBe("order-1");
+        repaired.Data.Key!.Value.ToArray().ShouldBe("order-1"u8.ToArray());
     }
 
     [Fact]
@@ -103,6 +103,26 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync("button", "Filter");
         await visitor.SeesAsync("1 matching dead letter");
         await visitor.SeesAsync("order 18 is a test");
+    }
+
+    [Fact]
+    public async Task Letters_FilteredByAHeader_AreDiscardedAlone()
+    {
+        await RejectAsync("timeout", Job("a", "x=1"), Job("b", "x"), Job("c", "x=1"));
+        await using Visitor visitor = await VisitAsync(Letters);
+        await visitor.SeesAsync("3 open dead letters");
+
+        await visitor.FillAsync(("header", "tenant=x=1"));
+        await visitor.ClickAsync("button", "Filter");
+        await visitor.SeesAsync("2 matching dead letters");
+        await visitor.ClickAsync("button", "Discard all…");
+        await visitor.SubmitAsync("Discard 2");
+
+        await visitor.IsNotifiedAsync("Discarded 2 letters");
+        (await Client.ListDeadLettersAsync(new("jobs", "workers"))).Total.ShouldBe(1);
+
+        static WalrusRecord Job(string key, string tenant) =>
+            new(key, "job") { Headers = new Dictionary<string, string?> { ["tenant"] = tenant } };
     }
 
     [Fact]

@@ -50,6 +50,7 @@ public sealed class AdminRequestTests
         (RequestKind.DescribeQueue, """{"topic":"orders","group":"g"}"""),
         (RequestKind.UnblockRecord, """{"topic":"orders","group":"g","partition":0,"offset":3,"dead_letter":true}"""),
         (RequestKind.CreateQueue, """{"topic":"orders","group":"g","partitions":2}"""),
+        (RequestKind.DeclareQueue, """{"topic":"orders","group":"g","configs":{"a":"b"},"creates_topics":true}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

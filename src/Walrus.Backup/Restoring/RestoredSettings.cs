@@ -96,7 +96,7 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
         {
             var present = await TryAsync(client => client.GetGroupConfigsAsync(saved.Group, cancellationToken));
             var missing = saved.Configs.Where(one => !one.Key.StartsWith("consumer.", StringComparison.Ordinal)
-                && one.Key != GroupConfigPlan.DeclaredConfigs
+                && one.Key != "walrus.share.declared.configs"
                 && present?.GetValueOrDefault(one.Key) != one.Value);
             if (string.Join(' ', missing.Select(static one => $"{one.Key}={one.Value}")) is [_, ..] configs)
             {

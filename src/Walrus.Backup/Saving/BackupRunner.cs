@@ -53,7 +53,7 @@ internal sealed class BackupRunner(
 
     private async Task<Copy> CopyAsync(ClusterCut cut, CancellationToken cancellationToken)
     {
-        var context = new BackupContext(retrying, store, progress, _lease, cut);
+        var context = new BackupContext(retrying, store, progress, _lease, cut) { HasRetries = cut.Cluster.Level >= FormatLevel.Six.Value };
         var copy = new Copy([], [], [], []);
         var planned = new List<(SavedTopicDocument Topic, PartitionBackup[] Partitions)>();
         foreach (var topic in cut.Cluster.Topics.Where(topic => cut.Topics.ContainsKey(topic.Id)))

@@ -171,7 +171,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
         await context.Lease.RenewAsync(cancellationToken);
         var request = new BlockRequest(
             new TopicName(topic.Name), new TopicId(topic.Id), number, new SegmentNumber(segment.Number), offset - segment.Base,
-            PortableSegment.PieceBytesMax, SkipsHidden: true) { ReadsUncommitted = !segment.IsStable };
+            PortableSegment.PieceBytesMax, SkipsHidden: true) { ReadsUncommitted = !segment.IsStable, ReadsRetries = context.HasRetries };
         return await context.Retrying.RetryAsync(ReadAsync, cancellationToken);
 
         async Task<List<ReadBatch>?> ReadAsync(WalrusClient client)

@@ -5,7 +5,11 @@ namespace Walrus.Backup;
 
 /// <summary>What the partitions of one cut share while they are copied.</summary>
 internal sealed record BackupContext(
-    RetryingClient Retrying, BackupStore Store, ICopyProgress Progress, CompactionLease Lease, ClusterCut Cut);
+    RetryingClient Retrying, BackupStore Store, ICopyProgress Progress, CompactionLease Lease, ClusterCut Cut)
+{
+    /// <summary>True if the cluster's format level has hidden retries. An older broker rejects a request for them.</summary>
+    public required bool HasRetries { get; init; }
+}
 
 /// <summary>A partition's current log start offset and segments, and the files that the backup location has of it.</summary>
 internal sealed record PartitionLayout(long Start, DescribedPartitionDocument Described, IReadOnlyCollection<BackupRun> Files)

@@ -37,6 +37,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             QueueStatusRequest status => status.Group,
             UnblockRecordRequest unblock => unblock.Group,
             CreateQueueRequest queue => queue.Group,
+            DeclareQueueRequest queue => queue.Group,
             _ => null,
         }) ?? (request is CreateTopicRequest { Settings: { } settings } ? AuthorizeTarget(session, settings, existing: null) : null);
 

@@ -49,6 +49,7 @@ internal readonly record struct RequestRight(
         [RequestKind.DescribeQueue] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
         [RequestKind.UnblockRecord] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.CreateQueue] = new(Operation.Create, ResourceKind.Topic, "create", Operation.AlterConfigs),
+        [RequestKind.DeclareQueue] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Seek] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Group] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
         [RequestKind.Forget] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete),

@@ -89,6 +89,8 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             GroupConfigsRequest get => Encode(await queues.Configs.FindAsync(get.Group)),
             ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),
             CreateQueueRequest create => Encode(await queues.Setup.CreateAsync(topic, create, AuthorizeSetup)),
+            DeclareQueueRequest declare =>
+                Encode(await queues.Declarations.DeclareAsync(topic, declare, Authorize), json.DeclaredQueueDocument),
             QueueStatusRequest status =>
                 Encode(await queues.Operations.DescribeAsync(topic, status.Group, MayRead(topic)), json.QueueStatusDocument),
             UnblockRecordRequest unblock => Encode(await queues.Operations.UnblockAsync(topic, unblock)),
@@ -101,6 +103,8 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
         };
 
         bool MayRead(TopicName name) => authorizer.May(session, Operation.Read, ResourceKind.Topic, name.Value);
+
+        BrokerError? Authorize(RequestKind kind, TopicName name, string? group) => authorizer.Authorize(session, kind, name, group);
 
         BrokerError? AuthorizeRead(TopicName letters) => authorizer.Authorize(session, RequestKind.Read, letters);
 

@@ -28,7 +28,7 @@ internal sealed class BrokerServices
         Log.Metadata.FindSuspension = () => node.Mismatches.Suspension;
         Queues = new QueueServices(view, Log, data, time, node.Logging);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
-        Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
+        Deliveries = new DeliveryService(view, lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets, options.Tokens, options.RequiresLogins);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync)
         {
@@ -53,7 +53,7 @@ internal sealed class BrokerServices
             view, lookup, Log.Topics, data, kafkaGroups, Queues.Restorer, new AdoptionService(view, Log, data.Tiering?.Ownership));
         data.Tiering?.Manifests.Describe =
             new TierManifestSource(view, lookup, Backup, new(view, data.Reader, data.Ends), time).DescribeAsync;
-        Mirrors = new MirrorService(view, Log, data, new(view, data, kafkaGroups, Queues.Restorer, Queues.Shares, ConsumerGroups));
+        Mirrors = new MirrorService(view, Log, data, new(view, data, kafkaGroups, Queues.Restorer, Queues.Shares, ConsumerGroups), time);
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);

@@ -18,19 +18,30 @@ internal sealed class QueueServices
         Shares = new ShareGroupService(view, Groups, Configs, offsets, kafka, time);
         Restorer = new GroupRestorer(data, kafka, Configs);
         Admin = new GroupAdminService(log.Lookup, Groups, data.Ends, data.Committed) { Configs = Configs, Shares = Shares };
-        Setup = new QueueSetupService(view, log.Topics, Configs, Admin);
+        LetterTopics letterTopics = new(view, log.Topics, Configs);
+        QueueStarts starts = new(view, log.Lookup, kafka, data.Ends);
+        Setup = new QueueSetupService(view, log.Topics, letterTopics, Configs, starts, Groups);
+        Declarations = new QueueDeclarationService(view, Configs, letterTopics);
         ClosedLetterStore closed = new(data.Cursors, Groups);
-        Letters = new DeadLetterService(view, offsets, closed, NewMover, time) { FindSettings = Configs.FindAsync };
+        Letters = new DeadLetterService(view, offsets, data.Ends, closed, NewMover, time)
+        {
+            FindSettings = Configs.FindAsync,
+            CheckQueue = async (topic, group) => (await Admin.DescribeAsync(topic, group)).Error,
+        };
         OldestRecords oldest = new(view, data.Committed, time);
         OpenLetterCounter counter = new(view, data.Ends, closed, NewMover, time);
-        Operations = new QueueOperations(view, log.Lookup, Groups, counter, oldest, time);
+        Operations = new QueueOperations(view, log.Lookup, Groups, counter, oldest, time) { LetterTopics = letterTopics };
         Monitor = new GroupMonitor(view, data, Operations, oldest, time, logging.CreateLogger<GroupMonitor>());
         counter.LettersLost = Monitor.ReportLostLetters;
         log.Topics.CheckDependents = new DependentTopics(view, log.Lookup, Groups).CheckDeletionAsync;
-        DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
+        DeadLetterWriter writer = new(view, log, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>())
+        {
+            Topics = letterTopics,
+            Republisher = new LetterRepublisher(view, NewMover, data.Ends, logging.CreateLogger<LetterRepublisher>()),
+        };
         LetterWatch = new OpenLetterWatch(view, data, counter, time, logging.CreateLogger<OpenLetterWatch>());
         writer.Written = LetterWatch.Trigger;
-        data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);
+        data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer, starts.FindAsync);
         data.ServeSchedules(new(view, data.ScheduleClock, data.ScheduleMemory, time, logging.CreateLogger<ScheduleHost>())
         {
             Committed = data.Committed,
@@ -56,6 +67,8 @@ internal sealed class QueueServices
     public GroupRestorer Restorer { get; }
 
     public QueueSetupService Setup { get; }
+
+    public QueueDeclarationService Declarations { get; }
 
     public DeadLetterService Letters { get; }
 

@@ -150,8 +150,9 @@ internal sealed class ConsumerProbe
             {
                 ImmutableDictionary<PartitionNumber, GroupPartitionProgress> places =
                     group.Places.ToImmutableDictionary(static place => place.Partition);
-                await AddAsync(group.Name.Value, topic, topic.Partitions.Select(static (_, index) => new PartitionNumber(index))
-                    .Select(number => places.GetValueOrDefault(number, new GroupPartitionProgress(number, Offset.Zero, 0, 0))));
+                IEnumerable<GroupPartitionProgress> all = topic.Partitions.Select(static (_, index) => new PartitionNumber(index))
+                    .Select(number => places.GetValueOrDefault(number, new GroupPartitionProgress(number, Offset.Zero, 0, 0)));
+                await AddAsync(group.Name.Value, queue: group.Name.Value, topic, all);
             }
         }
 
@@ -160,7 +161,7 @@ internal sealed class ConsumerProbe
         {
             if (state.FindTopic(group.Topic) is { } topic)
             {
-                await AddAsync(group.Group, topic, group.Partitions);
+                await AddAsync(group.Group, queue: null, topic, group.Partitions);
             }
         }
 
@@ -168,7 +169,7 @@ internal sealed class ConsumerProbe
         _ends = ends;
         _refreshedAt = _time.GetTimestamp();
 
-        async Task AddAsync(string group, TopicMetadata topic, IEnumerable<GroupPartitionProgress> places)
+        async Task AddAsync(string group, string? queue, TopicMetadata topic, IEnumerable<GroupPartitionProgress> places)
         {
             long lag = 0;
             foreach (GroupPartitionProgress place in places)
@@ -185,7 +186,7 @@ internal sealed class ConsumerProbe
                 }
 
                 Offset position = Offset.Max(place.Position, partition.Start);
-                Offset next = end.IsCurrent ? await runtime.Data.Committed.SkipHiddenAsync(id, position, end.Offset) : position;
+                Offset next = end.IsCurrent ? await runtime.Data.Committed.SkipHiddenAsync(id, position, end.Offset, queue) : position;
                 lag += Math.Max(0, Math.Min(end.Offset - next, end.Offset - position - place.DoneAbove));
             }
 

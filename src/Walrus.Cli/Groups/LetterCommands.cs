@@ -42,9 +42,10 @@ internal static class LetterCommands
         };
         var value = new Option<string?>("--value") { Description = "A new value for one --letter (default: unchanged)", HelpName = "TEXT" };
         var file = new Option<string?>("--value-file") { Description = "A file with that value (default: unchanged)", HelpName = "FILE" };
-        var retry = new Command("retry", "Republish a queue's open dead letters to the topic. Other groups' .NET workers skip them")
+        var limit = Arguments.Number("--limit", "The most letters to retry (default: all)", "N", 1, int.MaxValue, "-n");
+        var retry = new Command("retry", "Return a queue's open dead letters to that queue. No other consumer gets them")
         {
-            topic, group, value, file, dryRun, from,
+            topic, group, limit, value, file, dryRun, from,
         };
         filter.AddTo(retry);
         runner.BindConnected(retry, async (session, result, token) =>
@@ -54,8 +55,9 @@ internal static class LetterCommands
                 Filter = filter.Read(result, session),
                 Value = await ReadValueAsync(result.GetValue(value), result.GetValue(file), token),
                 From = result.GetValue(from),
+                Limit = result.GetValue(limit),
             };
-            if (request is { Filter: null, Value: null } && !result.GetValue(dryRun))
+            if (request is { Filter: null, Value: null, Limit: null } && !result.GetValue(dryRun))
             {
                 return await RetryCommand.RunAsync(session, request, token);
             }
@@ -76,7 +78,7 @@ internal static class LetterCommands
             DeadLetterFilter? selected = filter.Read(result, session);
             if (selected is null != result.GetValue(all))
             {
-                throw new CliException(ExitCode.Usage, "give either --all, or a selection such as --letter, --reason, --key or --since");
+                throw new CliException(ExitCode.Usage, "give either --all, or a selection such as --letter, --reason, --key or --header");
             }
 
             DiscardDeadLettersRequest request = new(result.GetRequiredValue(topic), result.GetRequiredValue(group), selected ?? new());
@@ -139,13 +141,21 @@ internal static class LetterCommands
             RequireOneLetter(request.Filter, "a new value");
         }
 
-        ListDeadLettersRequest selection = new(request.Topic, request.Group, request.Filter, Limit: 20) { From = request.From };
+        int listed = (int)Math.Min(request.Limit ?? 20, 20);
+        ListDeadLettersRequest selection = new(request.Topic, request.Group, request.Filter, listed) { From = request.From };
         if (isDryRun)
         {
-            return await ListAsync(session, selection, token);
+            ExitCode code = await ListAsync(session, selection, token);
+            if (request.Limit is { } limit)
+            {
+                session.Note($"--limit would retry only the first {Quantity.Count(limit)}");
+            }
+
+            return code;
         }
 
-        if (await AnnounceAsync(session, selection, "retrying", token) is { } ends)
+        string action = request.Limit is { } most ? $"retrying up to {most} of" : "retrying";
+        if (await AnnounceAsync(session, selection, action, token) is { } ends)
         {
             RetryCommand.Report(session, request.Topic, await session.Client.RetryDeadLettersAsync(request with { Until = ends }, token));
         }

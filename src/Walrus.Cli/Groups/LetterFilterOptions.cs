@@ -32,6 +32,12 @@ internal sealed class LetterFilterOptions
     private readonly Option<string?> _key =
         new("--key", "-k") { Description = "Only letters with this key (default: all)", HelpName = "KEY" };
 
+    private readonly Option<string[]> _headers = new("--header")
+    {
+        Description = "Only letters whose record has this header (default: all)",
+        HelpName = "NAME=VALUE",
+    };
+
     private readonly Option<string?> _since = new("--since")
     {
         Description = $"Only letters written from this time, {TimeSyntax} (default: all)",
@@ -46,7 +52,7 @@ internal sealed class LetterFilterOptions
 
     public void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[_letters, _reason, _pattern, _key, _since, _before])
+        foreach (Option option in (Option[])[_letters, _reason, _pattern, _key, _headers, _since, _before])
         {
             command.Add(option);
         }
@@ -62,6 +68,7 @@ internal sealed class LetterFilterOptions
             Reason = result.GetValue(_reason),
             Pattern = result.GetValue(_pattern),
             Key = result.GetValue(_key),
+            Headers = ParseHeaders(result.GetValue(_headers) ?? []),
             FromTime = ReadTime(result, _since, session),
             ToTime = ReadTime(result, _before, session),
         };
@@ -79,6 +86,20 @@ internal sealed class LetterFilterOptions
         }
 
         throw new CliException(ExitCode.Usage, $"'{text}' is not valid: use PARTITION:OFFSET, such as 0:17");
+    }
+
+    private static Dictionary<string, string>? ParseHeaders(string[] words)
+    {
+        Dictionary<string, string> headers = new(StringComparer.Ordinal);
+        foreach (string word in words)
+        {
+            if (word.Split('=', 2) is not [{ Length: > 0 } name, var value] || !headers.TryAdd(name, value))
+            {
+                throw new CliException(ExitCode.Usage, $"--header: '{word}' is not valid: give each name once, as in tenant=acme");
+            }
+        }
+
+        return headers.Count == 0 ? null : headers;
     }
 
     private static long? ReadTime(ParseResult result, Option<string?> option, CommandSession session)

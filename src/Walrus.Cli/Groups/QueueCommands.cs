@@ -123,7 +123,8 @@ internal static class QueueCommands
         }
 
         var configs = await session.Client.GetGroupConfigsAsync(group, token).OrUnknownAsync();
-        return configs?.GetValueOrDefault(TopicConfig) is { } stored && stored != wanted
+        string after = string.IsNullOrWhiteSpace(wanted) ? $"{group}.dead" : wanted;
+        return configs?.GetValueOrDefault(TopicConfig) is { } stored && stored != after
             ? await OpenLetterGuard.FindWarningsAsync(session.Client, topic: null, group, token)
             : [];
     }

@@ -14,7 +14,7 @@ internal static class QueueStatus
         try
         {
             QueueStatusDocument status = await session.Client.DescribeQueueAsync(topic, group, token);
-            return status is { IsPaused: false, DeadLetters: null, Retries: [] } ? null : status;
+            return status is { IsPaused: false, DeadLetters: null, Retries: [], DeadLetterProblem: null } ? null : status;
         }
         catch (WalrusException failure)
         {
@@ -32,6 +32,10 @@ internal static class QueueStatus
 
         session.Output.Write(QueueTables.Of(status, queue, session.Time.GetUtcNow(), session.OutputText));
         WarnIfLettersExpire(session, status);
+        if (status.DeadLetterProblem is { } problem)
+        {
+            session.Warn($"the queue's failed records wait for their dead letters: {problem}");
+        }
     }
 
     public static void WarnIfLettersExpire(CommandSession session, QueueStatusDocument? status)

@@ -26,13 +26,14 @@ internal static class QueueTables
         {
             letters.AddRow(
                 $"{letter.Id.Partition}:{letter.Id.Offset}", Time(letter.Time), Cell(letter.DeliveryCount), Preview(letter.Key),
-                letter.HasCopy ? Preview(letter.Value) : "(no copy)", Text(letter.Reason));
+                letter.HasCopy ? Preview(letter.Value) : "(no copy)", Line(letter.Reason));
         }
 
         long more = list.Total - list.Letters.Count;
         return $"{Letters(list.Total)} open in '{Printable(list.Topic)}'\n{render.Render(reasons)}"
             + (list.Letters.Count == 0 ? "" : $"\n{render.Render(letters)}")
-            + (more == 0 || list.Letters.Count == 0 ? "" : $"and {Quantity.Count(more)} more: add a filter to see them\n");
+            + (more == 0 || list.Letters.Count == 0 ? "" : $"and {Quantity.Count(more)} more: add a filter to see them\n")
+            + (list.Letters is [{ StackTrace: { } stack } one] ? StackOf(one.ErrorType, stack) : "");
     }
 
     /// <summary>Formats the lines that <c>groups describe</c> adds for a queue. Empty if there is nothing to report.</summary>
@@ -61,7 +62,7 @@ internal static class QueueTables
             {
                 string next = record.NextAttemptTime is { } due ? Time(due) : "due";
                 table.AddRow(
-                    $"{record.Partition}:{record.Offset}", Cell(record.DeliveryCount), next, Cell(record.Waiting), Text(record.LastError));
+                    $"{record.Partition}:{record.Offset}", Cell(record.DeliveryCount), next, Cell(record.Waiting), Line(record.LastError));
             }
 
             text.Append($"\nawaiting a retry, which `groups unblock {names} RECORD` ends:\n{render.Render(table)}");
@@ -69,6 +70,11 @@ internal static class QueueTables
 
         return text.ToString();
     }
+
+    private static string StackOf(string? type, string stack) =>
+        $"\n{string.Join('\n', $"{type}\n{stack}".ReplaceLineEndings("\n").TrimEnd().Split('\n').Select(Printable))}\n";
+
+    private static string Line(string? text) => Text(text?.ReplaceLineEndings(" ").Replace('\t', ' '));
 
     private static TimeSpan Since(long unixMilliseconds, DateTimeOffset now) =>
         TimeSpan.FromMilliseconds(Math.Clamp(now.ToUnixTimeMilliseconds() - unixMilliseconds, 0, now.ToUnixTimeMilliseconds()));
@@ -81,6 +87,6 @@ internal static class QueueTables
     private static string Preview(ReadOnlyMemory<byte>? bytes)
     {
         string text = Encoding.UTF8.GetString(bytes.GetValueOrDefault().Span);
-        return Text(text.Length > PreviewCharsMax ? $"{text[..PreviewCharsMax]}…" : text);
+        return Line(text.Length > PreviewCharsMax ? $"{text[..PreviewCharsMax]}…" : text);
     }
 }

@@ -36,8 +36,8 @@ internal static class DeletionWarning
         if (described?.DeadLetterGroups is > 0 and var groups)
         {
             return $"'{topic}' was the dead-letter topic of {groups} {(groups == 1 ? "group" : "groups")}, and its letters are gone. "
-                + "A queue without its dead-letter topic stops once records fail: create the topic again, or change "
-                + "errors.deadletterqueue.topic.name with 'groups config'";
+                + "The broker creates GROUP.dead again. With another name, a queue stops once records fail: create the topic again, or "
+                + "change errors.deadletterqueue.topic.name with 'groups config'";
         }
 
         if (OpenLetterGuard.IsLetterTopic(described))

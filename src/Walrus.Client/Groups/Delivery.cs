@@ -65,9 +65,7 @@ internal sealed class Delivery
     public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         (await _client.ReleaseAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    /// <summary>
-    /// Sends the entry to the group's dead-letter topic, or drops it if there is none. Returns false if it has already been redelivered.
-    /// </summary>
+    /// <summary>Makes the entry a dead letter. Returns false if it has already been redelivered.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public Task<bool> RejectAsync(CancellationToken cancellationToken = default) => RejectAsync(reason: null, cancellationToken);

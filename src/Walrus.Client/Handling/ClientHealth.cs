@@ -18,15 +18,14 @@ internal sealed class ConsumerHealth(string topic, string group)
     private readonly TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Exception? _failure;
     private volatile string? _handlerProblem;
-    private volatile string? _letterProblem;
 
     /// <summary>Completes when the first poll has succeeded or failed.</summary>
     public Task Polled => _polled.Task;
 
-    /// <summary>Why the consumer receives nothing or cannot finish a record, or null.</summary>
+    /// <summary>Why the consumer receives nothing, or null.</summary>
     public string? Problem => (Polled.IsCompleted ? _failure?.Message : "its first request has no response yet") is { } reason
         ? $"The consumer of topic {topic} in group {group} cannot receive: {reason}"
-        : _letterProblem;
+        : null;
 
     /// <summary>Describes a handler that seems to hang, or is null.</summary>
     public string? HandlerProblem
@@ -34,9 +33,6 @@ internal sealed class ConsumerHealth(string topic, string group)
         get => _handlerProblem;
         set => _handlerProblem = value;
     }
-
-    /// <summary>Sets why failed records cannot become dead letters. Null means that they can.</summary>
-    public void ReportLetters(string? problem) => _letterProblem = problem;
 
     public void Report(Exception? failure)
     {

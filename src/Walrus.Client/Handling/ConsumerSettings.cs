@@ -22,7 +22,13 @@ internal sealed record ConsumerSettings(string Topic, string Group, int Concurre
 
     public bool SkipsUnknownTypes { get; init; }
 
+    /// <summary>The group's attempts per record when the consumer started. Only the log depends on it.</summary>
+    public int DeliveryLimit { get; init; } = int.MaxValue;
+
     public bool DropsFailedRecords { get; init; }
+
+    /// <summary>True if the cluster stores an exception's type and stack trace in a dead letter.</summary>
+    public bool SendsErrors { get; init; }
 
     /// <summary>Null without a host.</summary>
     public ConsumerHealth? Health { get; init; }

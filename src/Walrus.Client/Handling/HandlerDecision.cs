@@ -16,6 +16,8 @@ internal enum DeliveryOutcome
 /// <summary>How a handler ended a delivery. <paramref name="Error"/> is the type of its exception.</summary>
 internal sealed record HandlerResult(DeliveryOutcome Outcome, string? Message = null, string? Error = null)
 {
+    public string? StackTrace { get; init; }
+
     /// <summary>For a release: the delay that replaces the group's backoff, or null.</summary>
     public TimeSpan? Delay { get; init; }
 }

@@ -25,4 +25,7 @@ internal sealed record ReadOptions
 
     /// <summary>Whether <see cref="RetryFor"/> also applies without <see cref="Follow"/>.</summary>
     internal bool AlwaysRetries { get; init; }
+
+    /// <summary>Whether to include the retried jobs of queues.</summary>
+    internal bool ReadsRetries { get; init; }
 }

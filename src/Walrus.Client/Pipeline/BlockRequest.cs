@@ -11,4 +11,7 @@ internal readonly record struct BlockRequest(
 {
     /// <inheritdoc cref="Request.ReadsUncommitted"/>
     public bool ReadsUncommitted { get; init; }
+
+    /// <inheritdoc cref="Request.ReadsRetries"/>
+    public bool ReadsRetries { get; init; }
 }

@@ -34,6 +34,7 @@ internal sealed class SingleRequest :
     private int _bytesMax;
     private bool _skipsHidden;
     private bool _readsUncommitted;
+    private bool _readsRetries;
     private TopicId _topicId;
     private bool _isForced;
     private GroupRequest? _group;
@@ -87,6 +88,7 @@ internal sealed class SingleRequest :
     public SingleRequest AsRead(in BlockRequest request)
     {
         (_bytesMax, _skipsHidden, _readsUncommitted) = (request.BytesMax, request.SkipsHidden, request.ReadsUncommitted);
+        _readsRetries = request.ReadsRetries;
         _ = AsFetch(request.Topic, request.Id, request.Segment, request.Index, request.Partition);
         return As(RequestKind.Read, request.Topic);
     }
@@ -234,6 +236,10 @@ internal sealed class SingleRequest :
                 break;
             case RequestKind.Read when _readsUncommitted:
                 RequestWriter.WriteReadUncommitted(
+                    output, Topic, _partition, new SegmentNumber(_segmentOrPartitions), _index, _bytesMax, _topicId);
+                break;
+            case RequestKind.Read when _readsRetries:
+                RequestWriter.WriteReadWithRetries(
                     output, Topic, _partition, new SegmentNumber(_segmentOrPartitions), _index, _bytesMax, _topicId);
                 break;
             case RequestKind.Read:

@@ -55,7 +55,6 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
             MaxPrefetch = options.MaxPrefetch,
             ShutdownTimeout = options.ShutdownTimeout,
             HandlerTimeout = options.HandlerTimeout,
-            DropsFailedRecords = options.DropFailedRecords,
             SkipsUnhandledTypes = options.SkipUnhandledTypes,
             SkipsUnknownTypes = options.SkipUnknownTypes,
         };

@@ -1,207 +1,108 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Creates a queue's topics, and sets the configs of its <see cref="GroupConfigPlan"/>.</summary>
+/// <summary>Sends the broker the options that an application has set, and logs what became of them.</summary>
 internal sealed partial class QueueDeclaration(WalrusClient client, bool createsTopics, ILogger log)
 {
-    private const string AcceptsLetters = "errors.deadletterqueue.group.enable";
+    private const string Order = "walrus.share.order";
 
-    /// <summary>Adds the group's order to the settings. Throws a <see cref="WalrusException"/> if the consumer must not start.</summary>
+    /// <summary>Adds the group's policy to the settings. Throws a <see cref="WalrusException"/> if the consumer must not start.</summary>
     public async Task<ConsumerSettings> ApplyAsync(ConsumerSettings settings, QueueOptions options, CancellationToken cancellationToken)
     {
-        string group = settings.Group;
         _ = await client.FindTopicAsync(settings.Topic, createsTopics, cancellationToken).ConfigureAwait(false);
-        IReadOnlyDictionary<string, string> before = await ReadConfigsAsync(settings, cancellationToken).ConfigureAwait(false);
-        bool isNew = await IsNewAsync(settings, before, cancellationToken).ConfigureAwait(false);
-        GroupConfigPlan plan = new(group, options, before, isNew);
-        if (plan.FindConflict(settings.Topic) is { } conflict)
-        {
-            throw new QueueSetupException(conflict);
-        }
-
-        if (plan.ValueOf(GroupConfigPlan.DeadLetterTopic) is { } dead)
-        {
-            await PrepareDeadLetterTopicAsync(settings, dead, cancellationToken).ConfigureAwait(false);
-        }
-
-        if (plan.Changes.Count > 0)
-        {
-            bool isApplied = await TryConfigureAsync(settings, plan, cancellationToken).ConfigureAwait(false);
-            if (isApplied)
-            {
-                LogChanges(group, plan, before);
-            }
-        }
-
-        LogOverriddenOptions(group, plan, options);
-        return settings with { OrdersByKey = plan.OrdersByKey, IsKnownUnordered = !plan.OrdersByKey };
-    }
-
-    private string SetupAdvice(ConsumerSettings settings) =>
-        $"An operator can set the queue up with `walrus-cli groups create-queue {settings.Topic} {settings.Group} --worker "
-            + $"{client.User ?? "USER"}`.";
-
-    private void LogChanges(string group, GroupConfigPlan plan, IReadOnlyDictionary<string, string> before)
-    {
-        foreach ((string name, string? value) in plan.Changes)
-        {
-            if (before.TryGetValue(name, out string? previous))
-            {
-                LogChange(group, name, previous, value);
-            }
-        }
-    }
-
-    private void LogOverriddenOptions(string group, GroupConfigPlan plan, QueueOptions options)
-    {
-        foreach ((string name, string declared) in plan.Declared)
-        {
-            string? actual = plan.ValueOf(name);
-            if (!GroupConfigPlan.IsEqual(actual, declared))
-            {
-                LogDifference(group, name, actual, declared, $"`walrus-cli groups config {group} {plan.OverriderOf(name)}=`");
-            }
-        }
+        DeclareQueueRequest request = new(settings.Topic, settings.Group, ConfigsOf(options), createsTopics);
+        DeclaredQueueDocument queue = await DeclareAsync(request, cancellationToken).ConfigureAwait(false);
+        LogResult(request, queue);
 
         // Another queue or service of this group may depend on the order, so only an operator can end it.
-        if (options.DeclaredOrderByKey == false && plan.OrdersByKey)
+        if (options.DeclaredOrderByKey == false && queue.OrdersByKey)
         {
-            LogDifference(group, GroupConfigPlan.Order, "key", "none", $"`walrus-cli groups config {group} {GroupConfigPlan.Order}=`");
-        }
-    }
-
-    /// <summary>A group is new until it has a dead-letter topic and has consumed. An operator may have named that topic first.</summary>
-    private async Task<bool> IsNewAsync(
-        ConsumerSettings settings, IReadOnlyDictionary<string, string> configs, CancellationToken cancellationToken)
-    {
-        if (!configs.ContainsKey(GroupConfigPlan.DeadLetterTopic))
-        {
-            return true;
+            LogDifference(settings.Group, Order, "key", "none", ResetCommand(settings.Group, Order));
         }
 
-        if (configs.ContainsKey(GroupConfigPlan.DeclaredConfigs))
+        return settings with
         {
-            return false;
-        }
-
-        IReadOnlyList<GroupDetailDocument> found =
-            await client.DescribeGroupAsync(settings.Group, settings.Topic, cancellationToken).ConfigureAwait(false);
-        return found.Count == 0;
-    }
-
-    /// <summary>Returns false if the broker has rejected changes that the consumer can run without.</summary>
-    private async Task<bool> TryConfigureAsync(ConsumerSettings settings, GroupConfigPlan plan, CancellationToken cancellationToken)
-    {
-        string group = settings.Group;
-        try
-        {
-            await ConfigureAsync(group, plan, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
-        catch (ServerErrorException rejected) when (!rejected.IsTransient)
-        {
-            string configs = string.Join(' ', plan.Changes.Select(static config => $"{config.Key}={config.Value}"));
-            string problem = $"Group {group} cannot be configured: {rejected.Message}.";
-            if (rejected.Code == ServerErrorCode.AccessDenied)
-            {
-                problem += $" The consumer needs {configs}. {SetupAdvice(settings)}";
-            }
-
-            if (plan.HasRequiredChanges)
-            {
-                throw new QueueSetupException(problem, rejected);
-            }
-
-            LogNotApplied(configs, problem);
-            return false;
-        }
-    }
-
-    private async Task ConfigureAsync(string group, GroupConfigPlan plan, CancellationToken cancellationToken)
-    {
-        Dictionary<string, string?> listed = new(plan.Changes, StringComparer.Ordinal)
-        {
-            [GroupConfigPlan.DeclaredConfigs] = plan.OwnedAfterChanges,
+            OrdersByKey = queue.OrdersByKey,
+            IsKnownUnordered = !queue.OrdersByKey,
+            DeliveryLimit = queue.DeliveryLimit,
+            DropsFailedRecords = queue.DropsFailedRecords,
+            SendsErrors = queue.KeepsErrors,
         };
-        _ = await client.ConfigureGroupAsync(group, listed, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> ReadConfigsAsync(ConsumerSettings settings, CancellationToken cancellationToken)
+    private static Dictionary<string, string> ConfigsOf(QueueOptions options)
+    {
+        Dictionary<string, string> configs = new(StringComparer.Ordinal);
+        Declare(Order, options.OrderByKey ? "key" : null);
+        Declare("share.delivery.count.limit", options.DeliveryLimit?.ToString(CultureInfo.InvariantCulture));
+        Declare("walrus.share.backoff.ms", options.Backoff?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture));
+        Declare("walrus.share.backoff.max.ms", options.MaxBackoff?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture));
+        Declare("errors.deadletterqueue.topic.name", options.DeadLetterTopic);
+        Declare("walrus.share.failed.records", options.DropFailedRecords ? "drop" : null);
+        return configs;
+
+        void Declare(string name, string? value)
+        {
+            if (value is not null)
+            {
+                configs[name] = value;
+            }
+        }
+    }
+
+    private static string Describe(DeclareQueueRequest request) =>
+        string.Join(' ', request.Configs.Select(static config => $"{config.Key}={config.Value}"));
+
+    private static string ResetCommand(string group, string config) => $"`walrus-cli groups config {group} {config}=`";
+
+    private async Task<DeclaredQueueDocument> DeclareAsync(DeclareQueueRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            return await client.GetGroupConfigsAsync(settings.Group, cancellationToken).ConfigureAwait(false);
+            return await client.DeclareQueueAsync(request, cancellationToken).ConfigureAwait(false);
         }
         catch (ServerErrorException rejected) when (!rejected.IsTransient)
         {
-            string fix = rejected.Code == ServerErrorCode.AccessDenied
-                ? $" A consumer needs the describe-configs grant on its group. {SetupAdvice(settings)}"
-                : "";
-            throw new QueueSetupException($"The configs of group {settings.Group} cannot be checked: {rejected.Message}.{fix}", rejected);
+            string fix = rejected.Code switch
+            {
+                ServerErrorCode.UnknownCommand => " A queue's consumer needs brokers of release 0.4. Upgrade them first.",
+                ServerErrorCode.AccessDenied when request.Configs.Count > 0 => $" The consumer needs {Describe(request)}.{Advice(request)}",
+                ServerErrorCode.AccessDenied => Advice(request),
+                _ => "",
+            };
+            throw new QueueSetupException($"Group {request.Group} cannot consume {request.Topic}: {rejected.Message}.{fix}", rejected);
         }
     }
 
-    /// <summary>
-    /// A reader of the dead letters may have created their topic first, as an ordinary one. It is adopted only while it is empty, so that a
-    /// wrong name puts no letters among other records.
-    /// </summary>
-    private async Task PrepareDeadLetterTopicAsync(ConsumerSettings settings, string topic, CancellationToken cancellationToken)
+    private string Advice(DeclareQueueRequest request) =>
+        $" An operator can set the queue up with `walrus-cli groups create-queue {request.Topic} {request.Group} --worker "
+            + $"{client.User ?? "USER"}`.";
+
+    private void LogResult(DeclareQueueRequest request, DeclaredQueueDocument queue)
     {
-        SettingsPatch keepsEverything = new() { RetentionAge = new(TimeSpan.Zero), RetentionBytes = new(0) };
-        SettingsPatch accepting = keepsEverything.WithConfig(AcceptsLetters, "true");
-        try
+        string group = request.Group;
+        foreach ((string name, string before) in queue.Changed)
         {
-            DescriptionDocument found = await FindOrCreateAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
-            string? accepts = found.Configs?.GetValueOrDefault(AcceptsLetters);
-            bool mayAdopt = createsTopics && accepts is null && found.Partitions.All(static partition => partition.End == 0);
-            if (mayAdopt)
-            {
-                await client.ConfigureAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
-                return;
-            }
-
-            if (!string.Equals(accepts, "true", StringComparison.OrdinalIgnoreCase))
-            {
-                throw new QueueSetupException(
-                    $"Topic {topic} does not accept the dead letters of group {settings.Group}. "
-                        + $"Run `walrus-cli topics configure {topic} {AcceptsLetters}=true`, or choose another topic.");
-            }
-
-            if (found.Settings.RetentionAge > 0 || found.Settings.RetentionBytes > 0)
-            {
-                LogLettersExpire(topic, settings.Group, $"walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1");
-            }
-        }
-        catch (UnknownTopicException missing)
-        {
-            throw new QueueSetupException(
-                $"The dead-letter topic {topic} of group {settings.Group} does not exist. "
-                    + $"Run `walrus-cli topics create {topic} {AcceptsLetters}=true retention.ms=-1 retention.bytes=-1`.",
-                missing);
-        }
-        catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
-        {
-            // A consumer needs no grant on this topic. The broker checks it when the group is configured.
-        }
-    }
-
-    private async Task<DescriptionDocument> FindOrCreateAsync(string topic, SettingsPatch settings, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (createsTopics)
-            {
-                await client.CreateTopicAsync(topic, partitions: 1, settings, cancellationToken).ConfigureAwait(false);
-            }
-        }
-        catch (ServerErrorException rejected) when (rejected.Code is ServerErrorCode.TopicAlreadyExists or ServerErrorCode.AccessDenied)
-        {
-            // The description shows whether the topic exists.
+            LogChange(group, name, before, request.Configs.GetValueOrDefault(name) ?? "its default");
         }
 
-        return await client.DescribeAsync(topic, cancellationToken).ConfigureAwait(false);
+        foreach ((string name, string? actual, string by) in queue.Overridden)
+        {
+            LogDifference(group, name, actual, request.Configs[name], ResetCommand(group, by));
+        }
+
+        if (queue.Rejection is { } rejection)
+        {
+            LogNotApplied(Describe(request), $"Group {group} cannot be configured: {rejection}.{Advice(request)}");
+        }
+
+        if (queue.ExpiringLetterTopic is { } topic)
+        {
+            LogLettersExpire(topic, group, $"walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1");
+        }
     }
 
     [LoggerMessage(

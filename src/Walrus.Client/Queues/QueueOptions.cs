@@ -23,14 +23,14 @@ public sealed class QueueOptions
     }
 
     /// <summary>
-    /// The attempts per record, from 2 to 1,000. Declares <c>share.delivery.count.limit</c>. Default: the group's, or 11 for a new group.
+    /// The attempts per record, from 2 to 1,000. Declares <c>share.delivery.count.limit</c>. Default: the group's, or 11.
     /// With the default backoff, they last 17 minutes.
     /// </summary>
     public int? DeliveryLimit { get; set; }
 
     /// <summary>
     /// The delay after the first failed attempt, which doubles each time. Declares <c>walrus.share.backoff.ms</c>. Default: the group's, or
-    /// 1 second for a new group.
+    /// 1 second.
     /// </summary>
     public TimeSpan? Backoff { get; set; }
 
@@ -43,7 +43,10 @@ public sealed class QueueOptions
     /// </summary>
     public string? DeadLetterTopic { get; set; }
 
-    /// <summary>Whether to run without a dead-letter topic, and lose rejected and exhausted records. Default: false.</summary>
+    /// <summary>
+    /// Whether to lose rejected and exhausted records, unless the group has a dead-letter topic. Declares
+    /// <c>walrus.share.failed.records=drop</c>. Default: false.
+    /// </summary>
     public bool DropFailedRecords { get; set; }
 
     /// <summary>
@@ -88,7 +91,7 @@ public sealed class QueueOptions
     {
         Require<int>(Concurrency, 1, QueueLimits.InFlightMax, nameof(Concurrency));
         Require<int>(MaxPrefetch, 0, QueueLimits.InFlightMax, nameof(MaxPrefetch));
-        Require(DeliveryLimit, QueuePolicy.DeliveryLimitMin, 1_000, nameof(DeliveryLimit));
+        Require(DeliveryLimit, 2, 1_000, nameof(DeliveryLimit));
         Require(MaxBackoff, TimeSpan.Zero, QueueLimits.VisibilityMax, nameof(MaxBackoff));
         Require(Backoff, TimeSpan.Zero, MaxBackoff ?? MaxBackoffDefault, $"{nameof(Backoff)}, which {nameof(MaxBackoff)} limits,");
         Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), QueueLimits.VisibilityMax, nameof(LockDuration));

@@ -19,6 +19,9 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     /// <inheritdoc cref="TopicState.HasTransactions"/>
     public bool SkipsHidden { get; set; }
 
+    /// <inheritdoc cref="Request.ReadsRetries"/>
+    public bool ReadsRetries { get; init; }
+
     /// <summary>
     /// The index in the segment at which the next block starts. It lies past any transaction markers or aborted records that follow the
     /// last block's entries.
@@ -84,5 +87,6 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
 
     private Task<ReadBlock?> AskAsync(TopicId id, long index, CancellationToken cancellationToken) =>
         client.ReadBlockAsync(
-            new BlockRequest(topic, id, partition, new SegmentNumber(_segment), index, _bytes, SkipsHidden), cancellationToken);
+            new BlockRequest(topic, id, partition, new SegmentNumber(_segment), index, _bytes, SkipsHidden) { ReadsRetries = ReadsRetries },
+            cancellationToken);
 }

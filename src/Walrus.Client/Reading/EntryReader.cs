@@ -32,7 +32,7 @@ internal sealed class EntryReader
         _poll = new PollDelay(time, options.PollDelayMin, options.PollDelayMax);
         _retry = new PollDelay(time, RetryPauseMin, RetryPauseMax);
         _time = time;
-        _blocks = new BlockReader(client, topic, options.Partition);
+        _blocks = new BlockReader(client, topic, options.Partition) { ReadsRetries = options.ReadsRetries };
     }
 
     /// <summary>

@@ -71,10 +71,9 @@ internal sealed class OutcomeSender
         }
     }
 
-    /// <summary>Sends the request that <paramref name="prepare"/> returns. The record's lock is renewed until then.</summary>
-    public void Fail(HeldRecord record, Func<Task<Func<Task>>> prepare) => Track(SettleAsync([record], async () =>
+    /// <summary>Sends the request that releases or rejects a record.</summary>
+    public void Fail(HeldRecord record, Func<Task> end) => Track(SettleAsync([record], async () =>
     {
-        Func<Task> end = await prepare().ConfigureAwait(false);
         await _held.StopRenewingAsync(record).ConfigureAwait(false);
         await _requests.SendAsync(end).ConfigureAwait(false);
     }));

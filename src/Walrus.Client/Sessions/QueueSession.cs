@@ -39,7 +39,7 @@ internal sealed class QueueSession : IAsyncDisposable
         _held = new(settings.Concurrency, settings.MaxPrefetch, client.Isolation);
         _finished = new(settings.LockDuration, client.Time);
         _requests = new(client, settings, log, _closed.Token);
-        _failed = new(client, settings, client.Time, log);
+        _failed = new(client, settings, log);
         _outcomes = new(_held, _finished, _requests, Faults, client.Time);
         _receiver = new(client, settings, _held, _outcomes);
         _receiving = ReceiveAsync();
@@ -141,11 +141,6 @@ internal sealed class QueueSession : IAsyncDisposable
             return DeliveryOutcome.Accept;
         }
 
-        if (await _failed.IsExhaustedAsync(delivery).WaitAsync(_stopping.Token).ConfigureAwait(false))
-        {
-            return DeliveryOutcome.Release;
-        }
-
         bool mayStart = record.IsSuspect ? await TryIsolateAsync(record).ConfigureAwait(false) : !_client.Isolation.IsClosed;
         return mayStart && _held.IsLocked(record) && !_stopping.IsCancellationRequested ? null : DeliveryOutcome.Cancel;
     }
@@ -196,8 +191,7 @@ internal sealed class QueueSession : IAsyncDisposable
         _outcomes.Accept(record, isAwaited: !_settings.IsKnownUnordered || mayCrash || _held.IsCrowded);
     }
 
-    private void Fail(HeldRecord record, HandlerResult result) =>
-        _outcomes.Fail(record, () => _failed.PrepareAsync(record.Delivery, result, _stopping.Token).WaitAsync(_closed.Token));
+    private void Fail(HeldRecord record, HandlerResult result) => _outcomes.Fail(record, () => _failed.EndAsync(record.Delivery, result));
 
     private async Task ReceiveAsync()
     {

@@ -17,15 +17,14 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
     public static void Fail(HeldRecord record, Exception failure, ILogger log)
     {
         // The attempt also counts if the exception's members or the logger throw.
-        string message = "";
+        HandlerResult result = new(DeliveryOutcome.Fail, Message: "", failure.GetType().FullName);
         try
         {
-            string cause = failure.GetBaseException().Message;
-            message = failure.Message.Contains(cause, StringComparison.Ordinal) ? failure.Message : $"{failure.Message} ({cause})";
+            result = result with { Message = ExceptionText.MessageOf(failure), StackTrace = ExceptionText.StackOf(failure) };
         }
         finally
         {
-            record.Decision.TryMake(DeliveryOutcome.Fail, message, failure.GetType().FullName);
+            record.Decision.TryMake(result);
         }
 
         Delivery delivery = record.Delivery;

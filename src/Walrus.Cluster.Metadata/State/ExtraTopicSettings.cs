@@ -34,6 +34,9 @@ public sealed record ExtraTopicSettings
     /// <summary>The name of Confluent's setting that requires a schema ID in each value.</summary>
     public const string ValueValidation = "confluent.value.schema.validation";
 
+    /// <summary>The name under which the broker stores <see cref="Growth"/>. No client sees it.</summary>
+    internal const string PartitionsAdded = "partitions.added";
+
     private const char EndOfName = '=';
     private const char EndOfSetting = '\n';
 
@@ -50,6 +53,7 @@ public sealed record ExtraTopicSettings
         MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
         ValidatesSchemaIds = Find(KeyValidation) == "true" || Find(ValueValidation) == "true";
         Mirror = MirrorState.TryParse(Find(MirrorState.SettingName));
+        Growth = TopicGrowth.TryParse(Find(PartitionsAdded));
         ScheduleTarget = TopicName.TryParse(Find("walrus.schedule.target"), out TopicName target) ? target : null;
     }
 
@@ -78,6 +82,9 @@ public sealed record ExtraTopicSettings
     public bool IsProtected => Find(DeletionProtection) == "true";
 
     internal MirrorState? Mirror { get; }
+
+    /// <summary>When the topic last gained partitions, which moves its keys. Null if that is not known.</summary>
+    internal TopicGrowth? Growth { get; }
 
     /// <summary>The topic that this topic's records are delivered to when they are due. Null unless this is a schedule topic.</summary>
     internal TopicName? ScheduleTarget { get; }

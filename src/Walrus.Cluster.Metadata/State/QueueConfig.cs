@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Cluster.Metadata;
 
-/// <summary>The definition of one group config of work queues (docs/queues.md).</summary>
+/// <summary>The definition of one group config of work queues (docs/queues.md). The default is that of a Kafka share group.</summary>
 internal sealed partial record QueueConfig(string Name, string? Default, string Expected, Func<string, bool> IsValid)
 {
     /// <summary>The topic config with which a topic accepts dead letters.</summary>
@@ -12,6 +12,9 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     /// <summary>The value of <see cref="Declared"/> for an empty list. An empty value would remove the config.</summary>
     public const string NoneDeclared = "none";
+
+    /// <summary>The value of <see cref="FailedRecords"/> with which a queue writes no dead letters.</summary>
+    public const string Drop = "drop";
 
     private const int DurationMsMax = 43_200_000;
     private const int SessionMsMax = 1_800_000;
@@ -36,7 +39,9 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
         "errors.deadletterqueue.topic.name", null, "a topic name",
         static text => TopicName.TryParse(text, out TopicName name) && !name.IsReserved);
 
-    public static QueueConfig CopiesRecords { get; } = Choice("errors.deadletterqueue.copy.record.enable", "false", "true");
+    public static QueueConfig CopiesRecords { get; } = Choice("errors.deadletterqueue.copy.record.enable", "true", "false");
+
+    public static QueueConfig FailedRecords { get; } = Choice("walrus.share.failed.records", "keep", Drop) with { Level = FormatLevel.Six };
 
     public static QueueConfig Backoff { get; } = Number("walrus.share.backoff.ms", "0", 0, DurationMsMax);
 
@@ -57,7 +62,7 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
     [
         CopiesRecords, DeadLetterTopic, OffsetReset, DeliveryLimit, HeartbeatInterval,
         Choice("share.isolation.level", "read_committed", "read_uncommitted"),
-        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Declared, Order, Paused,
+        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Declared, FailedRecords, Order, Paused,
     ];
 
     public bool IsNumber { get; private init; }

@@ -19,15 +19,26 @@ internal sealed record RetryPolicy(int DeliveryLimit, int LocksMax, TimeSpan Bac
 /// <summary>The queue configs of a group name, and the topics that Kafka share consumers read under that name.</summary>
 internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> Configs, ImmutableSortedSet<TopicId> ShareTopics)
 {
+    /// <summary>Ten doubling delays last 17 minutes, so a record outlasts an outage of ten.</summary>
+    public const int NativeDeliveryLimit = 11;
+
+    public const int NativeBackoffMs = 1_000;
+
     public static QueueSettings None { get; } = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
 
     public bool IsEmpty => Configs.IsEmpty && ShareTopics.IsEmpty;
 
+    /// <summary>Null until the broker sets it at the group's first dead letter.</summary>
     public TopicName? DeadLetterTopic => Text(QueueConfig.DeadLetterTopic) is { } name ? new TopicName(name) : null;
 
     public bool OrdersByKey => string.Equals(Text(QueueConfig.Order), "key", StringComparison.OrdinalIgnoreCase);
 
     public bool IsPaused => IsOn(QueueConfig.Paused);
+
+    public bool DropsFailed => string.Equals(Text(QueueConfig.FailedRecords), QueueConfig.Drop, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The configs that an application has set, and may change. All others belong to an operator.</summary>
+    public IEnumerable<string> Declared => Text(QueueConfig.Declared)?.Split(',').Where(Configs.ContainsKey) ?? [];
 
     /// <summary>Returns the newest config that is set and that <paramref name="level"/> lacks, or null.</summary>
     public QueueConfig? FindAbove(FormatLevel level) =>
@@ -42,16 +53,44 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
 
     public bool IsOn(QueueConfig config) => bool.Parse(Text(config)!);
 
-    /// <summary>Returns null for a native group without configs. A native group never drops records because of a default.</summary>
-    public RetryPolicy? PolicyFor(TopicId topic)
+    /// <summary>A topic that Kafka's share consumers read has Kafka's defaults: five attempts without a delay.</summary>
+    public RetryPolicy PolicyFor(TopicId topic)
     {
         bool isShared = ShareTopics.Contains(topic);
-        bool isLimited = isShared || DeadLetterTopic is not null || Configs.ContainsKey(QueueConfig.DeliveryLimit.Name);
-        return !isShared && Configs.IsEmpty ? null : new RetryPolicy(
-            isLimited ? Number(QueueConfig.DeliveryLimit) : int.MaxValue,
-            Number(QueueConfig.LocksMax),
-            Duration(QueueConfig.Backoff),
-            Duration(QueueConfig.BackoffMax)) { OrdersByKey = OrdersByKey, IsPaused = IsPaused };
+        int limit = NumberOr(QueueConfig.DeliveryLimit, NativeDeliveryLimit);
+        int backoffMs = Math.Min(NumberOr(QueueConfig.Backoff, NativeBackoffMs), Number(QueueConfig.BackoffMax));
+        return new(limit, Number(QueueConfig.LocksMax), TimeSpan.FromMilliseconds(backoffMs), Duration(QueueConfig.BackoffMax))
+        {
+            OrdersByKey = OrdersByKey,
+            IsPaused = IsPaused,
+        };
+
+        int NumberOr(QueueConfig config, int native) => isShared || Configs.ContainsKey(config.Name) ? Number(config) : native;
+    }
+
+    /// <summary>Sets the configs that are missing, and lists them as the application's, so that its options can change them.</summary>
+    public QueueSettings WithDefaults(params IEnumerable<(QueueConfig Config, string Value)> defaults)
+    {
+        Dictionary<string, string?> missing = new(StringComparer.Ordinal);
+        foreach ((QueueConfig config, string value) in defaults.Where(one => !Configs.ContainsKey(one.Config.Name)))
+        {
+            missing[config.Name] = value;
+        }
+
+        return Declare(missing);
+    }
+
+    /// <summary>Applies an application's changes like <see cref="With"/>, and lists the configs as its own.</summary>
+    public QueueSettings Declare(IReadOnlyDictionary<string, string?> changes)
+    {
+        if (changes.Count == 0)
+        {
+            return this;
+        }
+
+        QueueSettings after = With(changes);
+        string[] owned = [.. Declared.Union(changes.Keys, StringComparer.Ordinal).Where(after.Configs.ContainsKey)];
+        return after.WithList(owned.Order(StringComparer.Ordinal));
     }
 
     /// <summary>Applies changes without validating their values. An empty value restores the default.</summary>
@@ -76,11 +115,7 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
             return after;
         }
 
-        string remaining = string.Join(',', declared.Split(',').Except(changed, StringComparer.Ordinal));
-        QueueSettings owned = after.With([new(QueueConfig.Declared.Name, remaining.Length > 0 ? remaining : QueueConfig.NoneDeclared)]);
-
-        // The list alone must not keep a group in the table.
-        return owned.Configs.Count == 1 ? after.With([new(QueueConfig.Declared.Name, null)]) : owned;
+        return after.WithList(declared.Split(',').Except(changed, StringComparer.Ordinal));
     }
 
     /// <summary>Returns why the configs are invalid, or null.</summary>
@@ -110,4 +145,13 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
         other is not null && Configs.SequenceEqual(other.Configs) && ShareTopics.SequenceEqual(other.ShareTopics);
 
     public override int GetHashCode() => HashCode.Combine(Configs.Count, ShareTopics.Count);
+
+    private QueueSettings WithList(IEnumerable<string> declared)
+    {
+        string list = string.Join(',', declared);
+        QueueSettings listed = With([new(QueueConfig.Declared.Name, list.Length > 0 ? list : QueueConfig.NoneDeclared)]);
+
+        // The list alone must not keep a group in the table.
+        return listed.Configs.Count == 1 ? With([new(QueueConfig.Declared.Name, null)]) : listed;
+    }
 }

@@ -16,6 +16,8 @@ internal sealed class QueueTable(long version, ImmutableSortedDictionary<string,
 
     public ImmutableSortedDictionary<string, QueueSettings> Groups { get; } = groups;
 
+    public bool HasDeadLetterTopics { get; } = groups.Values.Any(static one => one.Configs.ContainsKey(QueueConfig.DeadLetterTopic.Name));
+
     /// <summary>The number of groups. A share group counts once for each of its topics.</summary>
     public int Size => Groups.Values.Sum(static settings => Math.Max(1, settings.ShareTopics.Count));
 

@@ -32,6 +32,10 @@ public sealed record TopicMetadata
     /// <summary>True for a mirror topic that has not been promoted. Only its mirror may append to it.</summary>
     internal bool IsMirror => Configuration.Extra.Mirror is { PromotedEnd: null };
 
+    /// <summary>True if a running mirror may write the offsets of this topic's groups.</summary>
+    internal bool FollowsSourceAt(DateTimeOffset now) =>
+        IsMirror && now.ToUnixTimeMilliseconds() >= (Configuration.Extra.Mirror!.SealedUntilMs ?? long.MinValue);
+
     internal bool IsSchedule => Configuration.Extra.ScheduleTarget is not null;
 
     /// <summary>The partition of that number, or null.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster.Queues;
@@ -23,7 +24,12 @@ internal sealed record CoordinatorContext(
     /// <summary>Catches up with the metadata leader. Returns false if that fails.</summary>
     public Func<Task<bool>> CatchUp { get; set; } = static () => Task.FromResult(false);
 
-    public DeadLetterSink DeadLetters { get; set; } = static (_, _, _) => Task.FromResult<IReadOnlyList<Offset>>([]);
+    /// <summary>While this is null, dead letters stay pending.</summary>
+    public ILetterSink? Letters { get; set; }
+
+    /// <summary>Returns the offsets at which a new queue starts: none for the log start offsets, and null if they are unknown.</summary>
+    public Func<QueueKey, Task<ImmutableArray<Offset>?>> FindStarts { get; set; } =
+        static _ => Task.FromResult<ImmutableArray<Offset>?>([]);
 
     public QueueBudget Groups { get; } = new();
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster.Metadata;
 
@@ -55,8 +56,12 @@ internal sealed class CursorHost : IAsyncDisposable
     public IEnumerable<QueueProgressSummary> Groups => _owners.Serving.SelectMany(static owner => owner.DescribeGroups());
 
     /// <summary>Connects the services that work queues need. Until then, dead letters stay pending.</summary>
-    public void ServeQueues(Func<Task<bool>> catchUp, DeadLetterSink deadLetters) =>
-        (_context.CatchUp, _context.DeadLetters) = (catchUp, deadLetters);
+    public void ServeQueues(Func<Task<bool>> catchUp, ILetterSink letters, Func<QueueKey, Task<ImmutableArray<Offset>?>> findStarts)
+    {
+        _context.CatchUp = catchUp;
+        _context.Letters = letters;
+        _context.FindStarts = findStarts;
+    }
 
     /// <summary>Stops all coordinators. In-flight writes may still commit.</summary>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();

@@ -58,7 +58,7 @@ internal sealed class Deliveries
     /// <summary>Like <see cref="Trimmed"/>, for gaps in the log. Only those of a compacted topic were records.</summary>
     public RemovedOffsets Skipped { get; set; }
 
-    /// <summary>Null for a group that retries at once and forever, and does not store delivery counts.</summary>
+    /// <summary>Null for a <see cref="LetterGroups">letter group</see>, which delivers nothing and reports no losses.</summary>
     public RetryPolicy? Policy
     {
         get;
@@ -189,7 +189,7 @@ internal sealed class Deliveries
         }
 
         Next = at.Next;
-        Order.Add(at, KeyOrder.HashOf(record), mayCache ? record with { Value = record.Value.ToArray() } : null);
+        Order.Add(at, KeyOrder.HashOf(record), mayCache ? record with { Value = record.Value.ToArray() } : null, record.Timestamp);
         if (IsTracked(at))
         {
             Order.MarkDelivered(at);
@@ -202,7 +202,7 @@ internal sealed class Deliveries
     /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
     /// order.
     /// </summary>
-    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool canExhaust = true, bool isolates = false)
+    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool isolates = false)
     {
         int count = (Failed.Find(at)?.Count ?? 0) + 1;
         if (Failed.Find(at) is null)
@@ -212,7 +212,7 @@ internal sealed class Deliveries
 
         Failed.Remove(at);
         Order?.MarkDelivered(at);
-        bool isLastAttempt = canExhaust && count >= Policy?.DeliveryLimit;
+        bool isLastAttempt = count >= Policy?.DeliveryLimit;
         LockIsolation isolation = isolates ? LockIsolation.WithNeighbours : LockIsolation.Unknown;
         Locks.Set(at, new RecordLock(stamp, until, count, member, isLastAttempt) { Isolation = isolation });
         return count;
@@ -280,7 +280,7 @@ internal sealed class Deliveries
         }
 
         bool isKnown = Failed.Find(failure.Offset) is { } known && known with { Backoff = default } == failure;
-        if (failure.Count > 0 && !isKnown && (Policy is not null || failure.Kind != FailureKind.Retry))
+        if (failure.Count > 0 && !isKnown)
         {
             _unstored[failure.Offset] = failure;
         }
@@ -329,13 +329,14 @@ internal sealed class Deliveries
 
     /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
     /// <remarks><paramref name="delay"/> replaces the backoff.</remarks>
-    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default, TimeSpan? delay = null, string? reason = null)
+    public ReceiptVerdict Release(
+        Offset at, DeliveryStamp stamp, TimeSpan now = default, TimeSpan? delay = null, string? reason = null, string? error = null)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
         if (verdict == ReceiptVerdict.Good)
         {
             Suspects.Remove(at); // The consumer has survived the record.
-            Fail(at, now, delay, reason);
+            Fail(at, now, delay, reason, error);
         }
 
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
@@ -396,11 +397,16 @@ internal sealed class Deliveries
         return true;
     }
 
-    /// <summary>Ends the deliveries of a record whose receipt is valid.</summary>
-    public void Reject(Offset at, string? reason = null)
+    /// <summary>Ends the deliveries of a record whose receipt is valid. A repetition must not replace the record's stamp.</summary>
+    public void Reject(Offset at, string? reason = null, string? error = null)
     {
+        if (IsDead(at))
+        {
+            return;
+        }
+
         int count = Math.Max(1, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 0);
-        Record(new FailedDelivery(at, count, FailureKind.Rejected) { Reason = reason });
+        Record(new FailedDelivery(at, count, FailureKind.Rejected) { Reason = reason, Error = error });
         Locks.Remove(at);
     }
 
@@ -504,7 +510,7 @@ internal sealed class Deliveries
         RecordLock held = Locks.All[at];
         if (Suspects.NoteExpiry(at, held, Policy?.DeliveryLimit ?? int.MaxValue))
         {
-            Fail(at, when, delay: null, reason: null);
+            Fail(at, when, delay: null, reason: null, error: null);
         }
         else
         {
@@ -513,7 +519,7 @@ internal sealed class Deliveries
     }
 
     /// <summary>Only a delivery that was made as the last attempt, and therefore alone, can exhaust a record.</summary>
-    private void Fail(Offset at, TimeSpan when, TimeSpan? delay, string? reason)
+    private void Fail(Offset at, TimeSpan when, TimeSpan? delay, string? reason, string? error)
     {
         if (Locks.Find(at) is { } held)
         {
@@ -521,7 +527,7 @@ internal sealed class Deliveries
             FailureKind kind = held.IsLastAttempt && held.Count >= Policy?.DeliveryLimit ? FailureKind.Exhausted : FailureKind.Retry;
             TimeSpan backoff = delay ?? Policy?.DelayAfter(held.Count) ?? TimeSpan.Zero;
             TimeSpan due = backoff > TimeSpan.Zero ? when + backoff : default;
-            Record(new FailedDelivery(at, held.Count, kind) { Reason = reason }, due);
+            Record(new FailedDelivery(at, held.Count, kind) { Reason = reason, Error = kind == FailureKind.Retry ? null : error }, due);
         }
     }
 

@@ -10,7 +10,7 @@ namespace Walrus.Cluster.Queues;
 internal sealed class KeyOrder
 {
     private readonly Dictionary<Offset, Node> _records = [];
-    private readonly Dictionary<ulong, (Node Last, int Count)> _keys = [];
+    private readonly Dictionary<ulong, (Node First, Node Last, int Count)> _keys = [];
     private readonly SortedSet<Offset> _ready = [];
 
     public int Count => _records.Count;
@@ -20,6 +20,9 @@ internal sealed class KeyOrder
 
     /// <summary>The number of undelivered records that follow an unfinished record with their key.</summary>
     public int Waiting => Undelivered - _ready.Count;
+
+    /// <summary>The latest timestamp of all records that were added.</summary>
+    public EntryTimestamp Latest { get; private set; } = new(long.MinValue);
 
     /// <summary>The estimated heap use of the cached records.</summary>
     public long CachedBytes { get; private set; }
@@ -33,17 +36,18 @@ internal sealed class KeyOrder
     public static ulong? HashOf(Entry record) => record.Key is { } key ? XxHash3.HashToUInt64(key.Span) : null;
 
     /// <summary>Adds an undelivered record. Offsets must ascend. <paramref name="cached"/> saves a read at its delivery.</summary>
-    public void Add(Offset at, ulong? key, Entry? cached = null)
+    public void Add(Offset at, ulong? key, Entry? cached = null, EntryTimestamp time = default)
     {
-        Node node = new(at, key) { Cached = cached };
+        Node node = new(at, key) { Cached = cached, Time = time };
+        Latest = time > Latest ? time : Latest;
         _records.Add(at, node);
         Undelivered++;
         CachedBytes += cached?.HeapBytes() ?? 0;
         if (key is { } hash)
         {
-            (node.Previous, int count) = _keys.GetValueOrDefault(hash);
+            (Node? first, node.Previous, int count) = _keys.GetValueOrDefault(hash);
             node.Previous?.Next = node;
-            _keys[hash] = (node, count + 1);
+            _keys[hash] = (first ?? node, node, count + 1);
         }
 
         if (node.Previous is null)
@@ -54,6 +58,15 @@ internal sealed class KeyOrder
 
     /// <summary>True if the record was added, and no earlier record with its key is unfinished.</summary>
     public bool IsFirst(Offset at) => _records.GetValueOrDefault(at) is { Previous: null };
+
+    /// <summary>Describes a record that was added.</summary>
+    public (ulong? Key, EntryTimestamp Time) Describe(Offset at) => (_records[at].Key, _records[at].Time);
+
+    /// <summary>Describes the first unfinished record of a key, if there is one.</summary>
+    public (Offset At, EntryTimestamp Time, bool IsDelivered)? FindFirst(ulong key) =>
+        _keys.GetValueOrDefault(key).First is { } first ? (first.At, first.Time, first.IsDelivered) : null;
+
+    public bool HasRecord(Offset below, EntryTimestamp orUntil) => _records.Values.Any(node => node.At < below || node.Time <= orUntil);
 
     /// <summary>Returns how many records wait for this one.</summary>
     public int WaitingFor(Offset at) => _records.GetValueOrDefault(at) is { Previous: null, Key: { } key } ? _keys[key].Count - 1 : 0;
@@ -98,14 +111,14 @@ internal sealed class KeyOrder
             _ready.Add(node.Next.At);
         }
 
-        (Node last, int count) = _keys[hash];
+        (Node first, Node last, int count) = _keys[hash];
         if (count == 1)
         {
             _keys.Remove(hash);
         }
         else
         {
-            _keys[hash] = (last == node ? node.Previous! : last, count - 1);
+            _keys[hash] = (first == node ? node.Next! : first, last == node ? node.Previous! : last, count - 1);
         }
     }
 
@@ -130,6 +143,8 @@ internal sealed class KeyOrder
         public Offset At => at;
 
         public ulong? Key => key;
+
+        public EntryTimestamp Time { get; init; }
 
         public Node? Previous { get; set; }
 

@@ -5,9 +5,7 @@ namespace Walrus.Cluster.Queues;
 
 /// <summary>A record delivered to a group's consumer.</summary>
 /// <param name="Receipt">Identifies the delivery. For TAKE, it only gives the partition and offset.</param>
-/// <param name="Count">
-/// How many times the record has been delivered, from 1. Without queue configs, the count restarts when the coordinator moves.
-/// </param>
+/// <param name="Count">How many times the record has been delivered, from 1.</param>
 /// <param name="Entry">The record. It may lack its key and headers, unless whole records were requested.</param>
 public readonly record struct QueueDelivery(DeliveryReceipt Receipt, int Count, Entry Entry)
 {

@@ -12,6 +12,7 @@ internal static class QueueRequestCodec
     private const byte QueueVersion = 2;
     private const byte ReasonVersion = 3;
     private const byte IsolationVersion = 4;
+    private const byte ErrorVersion = 5;
     private const byte RestoreVerb = 10;
 
     public static byte[] Encode(QueueRpcRequest request)
@@ -67,6 +68,11 @@ internal static class QueueRequestCodec
             WriteLevelFive(writer, request);
         }
 
+        if (request.Error is not null)
+        {
+            writer.Reason(request.Error);
+        }
+
         return into.WrittenSpan.ToArray();
     }
 
@@ -77,7 +83,7 @@ internal static class QueueRequestCodec
         byte version = reader.Byte();
         byte code = reader.Byte();
         QueueVerb verb = code == RestoreVerb ? QueueVerb.Place : (QueueVerb)code;
-        if (version is < Version or > IsolationVersion || verb is < QueueVerb.Take or > QueueVerb.GiveUp)
+        if (version is < Version or > ErrorVersion || verb is < QueueVerb.Take or > QueueVerb.GiveUp)
         {
             return null;
         }
@@ -117,10 +123,15 @@ internal static class QueueRequestCodec
             {
                 IsolatesSuspects = reader.Flag(),
                 RunsAlone = reader.Flag(),
-                OnlyAdvances = reader.Flag(),
+                IsMirrored = reader.Flag(),
                 Delay = reader.Flag() ? ReadTime(ref reader, QueueLimits.VisibilityMax) : null,
                 Ranges = ReadRanges(ref reader),
             };
+        }
+
+        if (version >= ErrorVersion && verb != QueueVerb.List)
+        {
+            request = request with { Error = QueueRecordCodec.ReadReason(ref reader, FailedDelivery.ErrorBytesMax) };
         }
 
         return reader.IsAtEnd && VersionOf(request) == version ? request : null;
@@ -144,7 +155,7 @@ internal static class QueueRequestCodec
 
     private static void WriteLevelFive(MetadataWriter writer, QueueRpcRequest request)
     {
-        writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.OnlyAdvances).Flag(request.Delay is not null);
+        writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.IsMirrored).Flag(request.Delay is not null);
         if (request.Delay is { } delay)
         {
             writer.Number((long)delay.TotalMilliseconds);
@@ -155,6 +166,7 @@ internal static class QueueRequestCodec
 
     private static byte VersionOf(QueueRpcRequest request) => request switch
     {
+        { Error: not null } => ErrorVersion,
         { NeedsLevelFive: true } => IsolationVersion,
         { NeedsLevelFour: true } => ReasonVersion,
         { NeedsLevelThree: true } => QueueVersion,

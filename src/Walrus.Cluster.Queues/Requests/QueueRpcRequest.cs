@@ -47,7 +47,10 @@ internal enum QueueVerb
     /// <summary>Returns a last attempt that never reached its consumer, without counting it.</summary>
     Defer = 15,
 
-    /// <summary>Acknowledges ranges of offsets that need not have been delivered. Creates the group if it does not exist.</summary>
+    /// <summary>
+    /// Acknowledges ranges of offsets that need not have been delivered. Creates the group if it does not exist. The request's failures
+    /// are letters that first return to their queue.
+    /// </summary>
     Finish = 16,
 
     /// <summary>Returns all acknowledged offsets of a partition.</summary>
@@ -119,10 +122,10 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Create: the start offset of each partition.</summary>
     public ImmutableArray<Offset> Starts { get; init; } = [];
 
-    /// <summary>The delivery counts that a seek restores.</summary>
+    /// <summary>The delivery counts that a seek restores. For Finish: the letters to retry.</summary>
     public ImmutableArray<FailedDelivery> Failures { get; init; } = [];
 
-    /// <summary>For Receive: true to redeliver a record that the delivery limit would drop for lack of a dead-letter topic.</summary>
+    /// <summary>For Receive: true if a coordinator of release 0.3 must not drop a record for lack of a dead-letter topic.</summary>
     public bool KeepsExhausted { get; init; }
 
     /// <summary>For Release: true if the deliveries do not count as attempts.</summary>
@@ -130,6 +133,9 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
 
     /// <summary>For Reject, Release and GiveUp: why the records have failed, or null.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>For Reject and Release: see <see cref="FailedDelivery.Error"/>. It needs format level 6.</summary>
+    public string? Error { get; init; }
 
     /// <summary>
     /// For an ordered queue: the sender's <see cref="QueueTable.Version"/>. A coordinator with older configs might ignore the order.
@@ -145,14 +151,14 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Release: the delay that replaces the backoff, or null.</summary>
     public TimeSpan? Delay { get; init; }
 
-    /// <summary>For Place: true to change nothing if the group has reached the position already.</summary>
-    public bool OnlyAdvances { get; init; }
+    /// <summary>For Place: true for the write of a running mirror, which a promotion must not meet.</summary>
+    public bool IsMirrored { get; init; }
 
     /// <summary>For Finish: ascending ranges.</summary>
     public ImmutableArray<OffsetRange> Ranges { get; init; } = [];
 
     public bool NeedsLevelFive =>
-        IsolatesSuspects || RunsAlone || OnlyAdvances || Delay is not null || Verb >= QueueVerb.Finish
+        IsolatesSuspects || RunsAlone || IsMirrored || Delay is not null || Verb >= QueueVerb.Finish || Error is not null
         || (Verb == QueueVerb.Release && Reason is not null);
 
     public bool NeedsLevelFour => NeedsLevelFive || KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
@@ -169,8 +175,9 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// True if the request can be retried safely after an unknown outcome. Receive can, because the records of a lost response are
     /// redelivered. Take would lose records, and a repeated seek or delete would discard newer acknowledgements.
     /// </summary>
-    public bool IsRepeatable => Verb is not
-        (QueueVerb.Take or QueueVerb.Place or QueueVerb.Drop or QueueVerb.RetryNow or QueueVerb.GiveUp);
+    /// <remarks>A repeated retry of letters would not count those that it took the first time.</remarks>
+    public bool IsRepeatable => Failures.IsEmpty
+        && Verb is not (QueueVerb.Take or QueueVerb.Place or QueueVerb.Drop or QueueVerb.RetryNow or QueueVerb.GiveUp);
 
     public bool IsKnownIn(ClusterMetadata state) => state.FindTopic(Topic) is not null;
 

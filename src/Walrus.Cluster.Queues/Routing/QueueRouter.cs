@@ -97,7 +97,7 @@ internal sealed class QueueRouter : IAsyncDisposable
 
     /// <summary>
     /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
-    /// atomic. With <paramref name="onlyAdvances"/>, a group that has reached the position does not seek, and keeps its acknowledgements.
+    /// atomic. For <paramref name="isMirrored"/>, see <see cref="QueueRpcRequest.IsMirrored"/>.
     /// </summary>
     public async ValueTask<QueueRpcResponse> ResumeAsync(
         PartitionId partition,
@@ -105,7 +105,7 @@ internal sealed class QueueRouter : IAsyncDisposable
         Offset position,
         ImmutableArray<OffsetRange> done,
         ImmutableArray<FailedDelivery> failures,
-        bool onlyAdvances,
+        bool isMirrored,
         CancellationToken cancellationToken)
     {
         QueueRpcRequest seek = new(QueueVerb.Place, new QueueKey(partition.Topic, group))
@@ -114,7 +114,7 @@ internal sealed class QueueRouter : IAsyncDisposable
             Position = position,
             IsRestore = true,
             Failures = failures,
-            OnlyAdvances = onlyAdvances,
+            IsMirrored = isMirrored,
         };
         QueueRpcResponse change = await CallAsync(seek, cancellationToken);
         if (LetterGroups.Contains(group) && change.Status == CursorStatus.Done)

@@ -37,7 +37,7 @@ internal static class CursorSnapshot
 
     private static int BytesOf(QueueItem item) =>
         BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length + item.Archived.Length)
-        + item.Failures.Sum(static failure => Encoding.UTF8.GetByteCount(failure.Reason ?? ""));
+        + item.Failures.Sum(static failure => Encoding.UTF8.GetByteCount(failure.Reason + failure.Error));
 
     private static int BytesOf(CursorName name, int ranges) =>
         PositionBytes + Encoding.UTF8.GetByteCount(name.Value) + (ranges * RangeBytes);

@@ -14,6 +14,7 @@ internal static class QueueRecordCodec
     private const byte WithFailures = 2;
     private const byte RejectedWithReason = 3;
     private const byte WithBackoff = 4;
+    private const byte WithLetter = 5;
 
     public static MetadataWriter Write(this MetadataWriter writer, QueueKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
 
@@ -75,9 +76,9 @@ internal static class QueueRecordCodec
 
     public static MetadataWriter Reason(this MetadataWriter writer, string? reason) => writer.Blob(Encoding.UTF8.GetBytes(reason ?? ""));
 
-    public static string? ReadReason(ref MetadataReader reader)
+    public static string? ReadReason(ref MetadataReader reader, int bytesMax = FailedDelivery.ReasonBytesMax)
     {
-        ReadOnlySpan<byte> text = reader.Blob(FailedDelivery.ReasonBytesMax);
+        ReadOnlySpan<byte> text = reader.Blob(bytesMax);
         reader.Require(Utf8.IsValid(text));
         return text.IsEmpty ? null : Encoding.UTF8.GetString(text);
     }
@@ -109,6 +110,12 @@ internal static class QueueRecordCodec
     private static MetadataWriter WriteFailure(MetadataWriter writer, FailedDelivery failure)
     {
         writer.Number(failure.Offset.Value).Number(failure.Count);
+        if (failure is { Error: not null } or { Stamp: not null })
+        {
+            writer.Byte(WithLetter).Byte((byte)failure.Kind).Reason(failure.Reason).Reason(failure.Error);
+            return writer.Number(failure.Stamp?.Producer.Value ?? 0).Number(failure.Stamp?.Epoch.Value ?? 0);
+        }
+
         if (NeedsLevelFive(failure))
         {
             writer.Byte(WithBackoff).Byte((byte)failure.Kind).Reason(failure.Reason);
@@ -118,9 +125,27 @@ internal static class QueueRecordCodec
         return failure.Reason is null ? writer.Byte((byte)failure.Kind) : writer.Byte(RejectedWithReason).Reason(failure.Reason);
     }
 
+    private static FailedDelivery ReadLetter(ref MetadataReader reader, Offset at, int count)
+    {
+        FailedDelivery failure = new(at, count, (FailureKind)reader.Byte((byte)FailureKind.Rejected))
+        {
+            Reason = ReadReason(ref reader),
+            Error = ReadReason(ref reader, FailedDelivery.ErrorBytesMax),
+        };
+        long producer = reader.Number();
+        int epoch = reader.Number(short.MaxValue);
+        reader.Require(failure.Kind != FailureKind.Retry && (producer > 0 || (epoch == 0 && failure.Error is not null)));
+        return producer == 0 ? failure : failure with { Stamp = new(new ProducerId(producer), new ProducerEpoch((short)epoch)) };
+    }
+
     private static FailedDelivery ReadFailure(ref MetadataReader reader)
     {
-        (Offset at, int count, byte result) = (new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Byte(WithBackoff));
+        (Offset at, int count, byte result) = (new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Byte(WithLetter));
+        if (result == WithLetter)
+        {
+            return ReadLetter(ref reader, at, count);
+        }
+
         if (result == WithBackoff)
         {
             FailedDelivery failure = new(at, count, (FailureKind)reader.Byte((byte)FailureKind.Rejected))

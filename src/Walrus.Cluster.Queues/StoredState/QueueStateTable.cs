@@ -49,7 +49,7 @@ internal sealed class QueueStateTable
     /// <summary>Lists the queues that have unfinished offsets below the log start offset.</summary>
     public IEnumerable<QueueKey> FindTrimmed(ClusterMetadata state) =>
         from one in _groups
-        where state.Queues.Groups.ContainsKey(one.Key.Name.Value)
+        where !_letterGroups.Contains(one.Key)
         let partitions = state.FindTopic(one.Key.Topic)?.Partitions ?? []
         where partitions.Where((partition, number) => IsTrimmed(one.Value, new PartitionNumber(number), partition.Start)).Any()
         select one.Key;

@@ -28,7 +28,7 @@ internal sealed class RecordCopies(WalrusClient client, bool isOrderedByKey)
     /// <summary>The copy is not there if a mirror has changed its offset, or if it was deleted, perhaps before its last attempt.</summary>
     private async Task<bool> ExistsAtAsync(Delivery delivery, long offset, CancellationToken cancellationToken)
     {
-        ReadOptions options = new() { Partition = delivery.Partition };
+        ReadOptions options = new() { Partition = delivery.Partition, ReadsRetries = true };
         try
         {
             await foreach (LogEntry entry in client.ReadAsync(delivery.Topic, ReadFrom.Offset(offset), options, cancellationToken))

@@ -354,6 +354,6 @@ public enum CommitKind
     /// <summary>The restore of a backup, to which no limit applies.</summary>
     Restore,
 
-    /// <summary>A mirror's copy. It never lowers an offset, so that a delayed request cannot undo a later one.</summary>
+    /// <summary>A running mirror's copy.</summary>
     Mirror,
 }

@@ -103,11 +103,6 @@ public sealed partial class GroupTable
         }
 
         GroupEntry entry = FindOrAdd(group, now);
-        if (kind == CommitKind.Mirror)
-        {
-            positions = [.. positions.Where(copied => copied.Value.Offset >= entry.Positions.GetValueOrDefault(copied.Key).Offset)];
-        }
-
         KafkaError error =
             entry.Consumer?.CheckCommit(member, positions.Select(static position => position.Key), kind) ?? entry.Group.Commit(member, now);
         if (error == KafkaError.None && kind != CommitKind.Restore && !entry.MayGrow(entry.GrowthOf(positions)))

@@ -3,6 +3,9 @@ namespace Walrus.Kafka;
 /// <summary>The ApiVersions request (API key 18). The client software name and version are null before version 3.</summary>
 public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersion)
 {
+    /// <summary>The software name with which a Walrus mirror reads records.</summary>
+    public const string MirrorSoftware = "walrus-mirror";
+
     /// <summary>The cluster that the client expects to have reached (KIP-1242), or null.</summary>
     public string? Cluster { get; init; }
 

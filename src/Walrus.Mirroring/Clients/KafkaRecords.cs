@@ -31,6 +31,7 @@ internal sealed class KafkaRecords : IDisposable
             EnableAutoOffsetStore = false,
             ConsumeResultFields = "all",
         };
+        config.Set("client.software.name", Kafka.ApiVersionsRequest.MirrorSoftware);
         config.GroupId ??= "walrus-mirror"; // librdkafka requires one, even for a manual assignment.
         config.FetchMaxBytes ??= Math.Max(config.MessageMaxBytes ?? 0, RoundBytes / 2);
         config.QueuedMaxMessagesKbytes ??= 2 * RoundBytes / 1024;

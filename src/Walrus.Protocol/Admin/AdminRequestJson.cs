@@ -55,4 +55,5 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(QueueStatusRequest))]
 [JsonSerializable(typeof(UnblockRecordRequest))]
 [JsonSerializable(typeof(CreateQueueRequest))]
+[JsonSerializable(typeof(DeclareQueueRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

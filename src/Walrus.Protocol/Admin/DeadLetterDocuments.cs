@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>Where a dead letter is stored in its dead-letter topic.</summary>
@@ -19,6 +21,10 @@ public sealed record DeadLetterFilter
 
     /// <summary>The record's key, as text.</summary>
     public string? Key { get; init; }
+
+    /// <summary>Headers that the record has, with their values as text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>The Unix time in milliseconds from which the letter was written.</summary>
     public long? FromTime { get; init; }
@@ -56,7 +62,7 @@ public sealed record DeadLetterListDocument(
     IReadOnlyList<long>? Until = null);
 
 /// <summary>The dead letters whose reasons differ only in their numbers and IDs.</summary>
-/// <param name="Pattern">The reason, with <c>#</c> for each word that has a digit. Null for the letters beyond 200 patterns.</param>
+/// <param name="Pattern">The reason, with <c>#</c> for each number and ID. Null for the letters beyond 200 patterns.</param>
 /// <param name="Count">The number of letters.</param>
 /// <param name="FirstTime">When the oldest was written, in Unix milliseconds.</param>
 /// <param name="LastTime">When the newest was written.</param>
@@ -83,6 +89,14 @@ public sealed record DeadLetterDocument(
 
     /// <summary>The size of the whole value.</summary>
     public int ValueBytes { get; init; }
+
+    /// <summary>The type of the handler's exception, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ErrorType { get; init; }
+
+    /// <summary>The top of that exception's stack trace. Null unless the filter names one letter.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StackTrace { get; init; }
 }
 
 /// <summary><c>DISCARD-DEAD-LETTERS</c>: closes open dead letters without a retry, for a few seconds.</summary>

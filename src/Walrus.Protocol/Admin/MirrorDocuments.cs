@@ -58,7 +58,7 @@ internal enum ReaderKind
 /// <param name="Failures">See <see cref="SavedGroupDocument.Failures"/>.</param>
 internal sealed record OffsetDetails(string? Metadata = null, IReadOnlyList<long>? Done = null, IReadOnlyList<long>? Failures = null);
 
-/// <summary><c>MIRROR-OFFSETS</c>: raises the offsets of a group or a cursor, unless it is in use.</summary>
+/// <summary><c>MIRROR-OFFSETS</c>: sets the offsets of a group or a cursor, unless it is in use.</summary>
 internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group, IReadOnlyDictionary<int, long> Offsets) : MirrorRequest
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -66,11 +66,9 @@ internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group,
 
     public IReadOnlyDictionary<int, OffsetDetails>? Details { get; init; }
 
-    /// <summary>
-    /// True if a queue that has reached an offset keeps its finished records and delivery counts. Otherwise the request replaces them.
-    /// </summary>
+    /// <summary>True for the write of a promotion. The topic then rejects the offsets of a running mirror.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool OnlyAdvances { get; init; }
+    public bool IsFinal { get; init; }
 }
 
 /// <summary>

@@ -15,7 +15,7 @@ internal sealed record ConfigureGroupRequest(string Group, IReadOnlyDictionary<s
 /// <param name="Configs">The configs that are set.</param>
 internal sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> Configs);
 
-/// <summary><c>RETRY-DEAD-LETTERS</c>: republishes dead letters that the broker has written, for a few seconds.</summary>
+/// <summary><c>RETRY-DEAD-LETTERS</c>: returns open dead letters to their queue, for a few seconds.</summary>
 /// <param name="Topic">The topic that the records came from.</param>
 /// <param name="Group">The group that failed to process them.</param>
 /// <param name="Until">The value in the previous response, the ends of a list, or null.</param>
@@ -29,6 +29,10 @@ public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOn
 
     /// <summary>The topic that has the letters. Null means the group's dead-letter topic.</summary>
     public string? From { get; init; }
+
+    /// <summary>The most letters to retry, in the order of their partitions and offsets. Null means all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Limit { get; init; }
 }
 
 /// <summary>The response to RETRY-DEAD-LETTERS.</summary>
@@ -49,7 +53,7 @@ public sealed record DeadLetterRetryDocument(long Republished, long Missing, IRe
 /// <param name="HasDeadLetterTopic">False if rejected and exhausted records are dropped.</param>
 public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bool HasDeadLetterTopic)
 {
-    /// <summary>The attempts per record, or 0 if they are unlimited.</summary>
+    /// <summary>The attempts per record.</summary>
     public int? DeliveryLimit { get; init; }
 
     /// <summary>The delay after a record's first failed attempt.</summary>

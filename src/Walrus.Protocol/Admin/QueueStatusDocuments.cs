@@ -17,7 +17,12 @@ internal sealed record QueueStatusRequest(string Topic, string Group) : AdminReq
 /// <param name="IsPaused">True if the group has <c>walrus.share.paused=true</c>.</param>
 /// <param name="DeadLetters">Null if the group has no dead-letter topic.</param>
 /// <param name="Retries">Up to 20 records, those that delay the most others first.</param>
-public sealed record QueueStatusDocument(bool IsPaused, OpenLettersDocument? DeadLetters, IReadOnlyList<RetryingRecordDocument> Retries);
+public sealed record QueueStatusDocument(bool IsPaused, OpenLettersDocument? DeadLetters, IReadOnlyList<RetryingRecordDocument> Retries)
+{
+    /// <summary>Why the queue's dead letters cannot be written, or null. Its failed records stay unfinished meanwhile.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DeadLetterProblem { get; init; }
+}
 
 /// <summary>A queue's dead letters that are neither retried nor discarded.</summary>
 /// <param name="Topic">The dead-letter topic.</param>

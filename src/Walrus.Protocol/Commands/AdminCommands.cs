@@ -52,6 +52,7 @@ internal static class AdminCommands
         (RequestKind.DescribeQueue, "DESCRIBE-QUEUE", typeof(QueueStatusRequest)),
         (RequestKind.UnblockRecord, "UNBLOCK-RECORD", typeof(UnblockRecordRequest)),
         (RequestKind.CreateQueue, "CREATE-QUEUE", typeof(CreateQueueRequest)),
+        (RequestKind.DeclareQueue, "DECLARE-QUEUE", typeof(DeclareQueueRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

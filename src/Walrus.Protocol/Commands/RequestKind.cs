@@ -255,4 +255,7 @@ internal enum RequestKind
 
     /// <summary><c>CREATE-QUEUE json</c>: see <see cref="CreateQueueRequest"/>.</summary>
     CreateQueue,
+
+    /// <summary><c>DECLARE-QUEUE json</c>: see <see cref="DeclareQueueRequest"/>.</summary>
+    DeclareQueue,
 }

@@ -33,6 +33,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(DeadLetterListDocument))]
 [JsonSerializable(typeof(DeadLetterDiscardDocument))]
 [JsonSerializable(typeof(QueueStatusDocument))]
+[JsonSerializable(typeof(DeclaredQueueDocument))]
 [JsonSerializable(typeof(TransactionListDocument))]
 [JsonSerializable(typeof(TransactionDocument))]
 [JsonSerializable(typeof(SubjectListDocument))]

@@ -26,7 +26,9 @@ internal sealed record GroupRequest
     internal const string AloneWord = "alone";
     internal const string DelayPrefix = "delay=";
     internal const string ReasonPrefix = "reason=";
+    internal const string ErrorPrefix = "error=";
     internal const int ReasonBytesMax = 512;
+    internal const int ErrorBytesMax = 1_536;
 
     /// <summary>The group's name; empty for GROUPS.</summary>
     public CursorName Group { get; init; }
@@ -62,10 +64,7 @@ internal sealed record GroupRequest
     /// <summary>TAKE, RECEIVE: whether each payload is a record batch with the key, headers and timestamp.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>
-    /// RECEIVE with <see cref="IsWhole"/>: whether a record is redelivered beyond the delivery limit if the group has no dead-letter topic.
-    /// The consumer then writes the dead letters.
-    /// </summary>
+    /// <summary>RECEIVE with <see cref="IsWhole"/>: whether a broker of release 0.3 keeps a record that it would drop.</summary>
     public bool KeepsExhausted { get; init; }
 
     /// <summary>RELEASE: whether the records return at once, without counting an attempt.</summary>
@@ -89,10 +88,13 @@ internal sealed record GroupRequest
     /// </summary>
     public string? Reason { get; init; }
 
-    /// <summary>Truncates a reason between two characters.</summary>
-    internal static string Truncate(string reason)
+    /// <summary>REJECT, RELEASE: an exception's type, a line feed and its stack trace, truncated to 1,536 bytes.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>Truncates a text between two characters.</summary>
+    internal static string Truncate(string reason, int bytesMax = ReasonBytesMax)
     {
-        Span<byte> bytes = stackalloc byte[ReasonBytesMax];
+        Span<byte> bytes = stackalloc byte[bytesMax];
         _ = Utf8.FromUtf16(reason, bytes, out _, out int length);
         return Encoding.UTF8.GetString(bytes[..length]);
     }

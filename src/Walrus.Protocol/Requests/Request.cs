@@ -48,6 +48,9 @@ internal readonly struct Request
     /// </summary>
     public bool ReadsUncommitted { get; init; }
 
+    /// <summary>For READ, whether the <c>RETRIES</c> option is set. It is like <c>SKIP</c>, but includes all retried jobs.</summary>
+    public bool ReadsRetries { get; init; }
+
     /// <summary>FETCH, READ: the expected topic id, or <see cref="TopicId.None"/> if omitted.</summary>
     public TopicId TopicId { get; init; }
 

@@ -53,6 +53,7 @@ internal static partial class RequestParser
         QueueStatusRequest status => status.Topic,
         UnblockRecordRequest unblock => unblock.Topic,
         CreateQueueRequest queue => queue.Topic,
+        DeclareQueueRequest queue => queue.Topic,
         MirrorSyncRequest sync => sync.Topic,
         MirrorTailsRequest tails => tails.Topic,
         MirrorOffsetsRequest offsets => offsets.Topic,

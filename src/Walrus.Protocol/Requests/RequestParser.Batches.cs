@@ -44,7 +44,9 @@ internal static partial class RequestParser
 
         ReadOnlySpan<byte> idWord = NextWord(ref rest);
         ReadOnlySpan<byte> option = NextWord(ref rest);
-        (bool skipsHidden, bool readsUncommitted) = (option.SequenceEqual("SKIP"u8), option.SequenceEqual("UNCOMMITTED"u8));
+        bool readsRetries = option.SequenceEqual("RETRIES"u8);
+        bool skipsHidden = readsRetries || option.SequenceEqual("SKIP"u8);
+        bool readsUncommitted = option.SequenceEqual("UNCOMMITTED"u8);
         long id = TopicId.None.Value;
         return TryNumber(partitionWord, int.MaxValue, out long partition)
             && TryNumber(segmentWord, int.MaxValue, out long segment)
@@ -63,6 +65,7 @@ internal static partial class RequestParser
                 TopicId = new TopicId(id),
                 SkipsHidden = skipsHidden,
                 ReadsUncommitted = readsUncommitted,
+                ReadsRetries = readsRetries,
             }
             : Request.Rejected(BatchTexts.ReadRequiresNumbers);
     }

@@ -6,9 +6,10 @@ namespace Walrus.Protocol;
 
 internal static partial class RequestParser
 {
-    // The maximum size of a group command's arguments: the topic, the group, the numbers, the receipt tokens and an escaped reason.
-    private const int GroupBytesMax =
-        1_024 + (QueueLimits.ReceiptsMax * (QueueLimits.ReceiptCharsMax + 1)) + (3 * GroupRequest.ReasonBytesMax);
+    // The maximum size of a group command's arguments: the topic, the group, the numbers, the receipt tokens and the escaped texts.
+    private const int GroupBytesMax = 1_024
+        + (QueueLimits.ReceiptsMax * (QueueLimits.ReceiptCharsMax + 1))
+        + (3 * (GroupRequest.ReasonBytesMax + GroupRequest.ErrorBytesMax));
 
     /// <summary>Parses the space-separated arguments of a group command.</summary>
     private static Request ParseGroup(RequestKind kind, in ReadOnlySequence<byte> arguments, TopicNameCache? names)
@@ -71,12 +72,10 @@ internal static partial class RequestParser
             words = words[1..];
         }
 
-        if (kind is RequestKind.Reject or RequestKind.Release
-            && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
+        if (kind is RequestKind.Reject or RequestKind.Release)
         {
-            string reason = Uri.UnescapeDataString(last[GroupRequest.ReasonPrefix.Length..]);
-            request = request with { Reason = reason.Length == 0 ? null : GroupRequest.Truncate(reason) };
-            words = words[..^1];
+            request = request with { Reason = TakeText(ref words, GroupRequest.ReasonPrefix, GroupRequest.ReasonBytesMax) };
+            request = request with { Error = TakeText(ref words, GroupRequest.ErrorPrefix, GroupRequest.ErrorBytesMax) };
         }
 
         if (kind == RequestKind.Release && words is [_, .., GroupRequest.UnusedWord])
@@ -189,6 +188,19 @@ internal static partial class RequestParser
         return place is not { } found ? (null, GroupErrors.InvalidPlace)
             : words.Length > 1 && !TryNumber(words[1], int.MaxValue, out partition) ? (null, GroupErrors.SeekRequiresNumericPartition)
             : (request with { Place = found, Offset = offset, Partition = words.Length > 1 ? (int)partition : null }, null);
+    }
+
+    /// <summary>Removes the last word if it has the prefix, and returns its text. An empty text is null.</summary>
+    private static string? TakeText(ref ReadOnlySpan<string> words, string prefix, int bytesMax)
+    {
+        if (words is not [_, .., var last] || !last.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        words = words[..^1];
+        string text = Uri.UnescapeDataString(last[prefix.Length..]);
+        return text.Length == 0 ? null : GroupRequest.Truncate(text, bytesMax);
     }
 
     private static bool TryTime(string word, TimeSpan min, TimeSpan max, out TimeSpan time)

@@ -64,6 +64,11 @@ internal static partial class RequestWriter
         IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id) =>
         WriteRead(output, topic, partition, segment, index, bytesMax, $" {id} UNCOMMITTED");
 
+    /// <summary>Writes a READ request with the option <see cref="Request.ReadsRetries"/>.</summary>
+    public static void WriteReadWithRetries(
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id) =>
+        WriteRead(output, topic, partition, segment, index, bytesMax, $" {id} RETRIES");
+
     private static void WriteRead(
         IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, string tail) =>
         Write(

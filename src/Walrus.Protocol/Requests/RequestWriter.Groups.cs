@@ -42,9 +42,12 @@ internal static partial class RequestWriter
         words.AddRange(group.RunsAlone ? [GroupRequest.AloneWord] : []);
         words.AddRange(group.Delay is { } delay ? [GroupRequest.DelayPrefix + Milliseconds(delay)] : []);
         words.AddRange(group.IsUnused ? [GroupRequest.UnusedWord] : []);
-        words.AddRange(group.Reason is { } reason ? [GroupRequest.ReasonPrefix + Uri.EscapeDataString(GroupRequest.Truncate(reason))] : []);
+        words.AddRange(group.Error is { } error ? [GroupRequest.ErrorPrefix + Escape(error, GroupRequest.ErrorBytesMax)] : []);
+        words.AddRange(group.Reason is { } reason ? [GroupRequest.ReasonPrefix + Escape(reason, GroupRequest.ReasonBytesMax)] : []);
         Write(output, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)), topic, Encoding.UTF8.GetBytes(string.Join(' ', words)));
     }
+
+    private static string Escape(string text, int bytesMax) => Uri.EscapeDataString(GroupRequest.Truncate(text, bytesMax));
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -38,6 +38,9 @@ internal enum IntakeFault
 
     /// <summary>An entry has more than 1,000 headers.</summary>
     Headers,
+
+    /// <summary>An entry has <see cref="HiddenRecords.Header"/>.</summary>
+    Hidden,
 }
 
 /// <summary>A topic's validation rules for produced batches.</summary>
@@ -62,6 +65,9 @@ internal readonly record struct IntakeRules()
     /// True to accept a <see cref="BatchKind.Placeholder"/> batch. Restoring a backup appends one to reproduce the original log end offset.
     /// </summary>
     public bool AllowsPlaceholder { get; init; }
+
+    /// <summary>Whether an entry with <see cref="HiddenRecords.Header"/> is a fault.</summary>
+    public bool RejectsHidden { get; init; }
 
     /// <summary>The timestamp to assign to all entries, as with Kafka's LogAppendTime. Null keeps the producer's timestamps.</summary>
     public EntryTimestamp? AppendTime { get; init; }
@@ -179,6 +185,11 @@ internal sealed class BatchIntake : IDisposable
             if (isUntimely || isTooLarge || (rules.NeedsKeys && !reader.Current.HasKey))
             {
                 fault = isUntimely ? IntakeFault.Time : isTooLarge ? IntakeFault.EntryTooLarge : IntakeFault.Key;
+                (rejected ??= []).Add(index);
+            }
+            else if (rules.RejectsHidden && HiddenRecords.IsHidden(reader.Current))
+            {
+                fault = IntakeFault.Hidden;
                 (rejected ??= []).Add(index);
             }
         }

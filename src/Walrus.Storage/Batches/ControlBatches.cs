@@ -25,6 +25,9 @@ internal static class ControlBatches
     /// <summary>The record's length, attributes, two deltas, key length, value length and header count take one byte each.</summary>
     private const int OverheadBytes = 7;
 
+    /// <summary>The version and the coordinator epoch.</summary>
+    private static ReadOnlySpan<byte> KafkaValue => [0, 0, 0, 0, 0, 0];
+
     /// <summary>Creates the control batch for a transaction's commit or abort marker, ready to append.</summary>
     public static ReadyBatch Marker(in TransactionMarker marker, EntryTimestamp time)
     {
@@ -66,19 +69,21 @@ internal static class ControlBatches
     /// </summary>
     internal static byte[] ToKafkaMarker(ReadOnlySpan<byte> batch, in BatchHeader header)
     {
-        ReadOnlySpan<byte> value = [0, 0, 0, 0, 0, 0]; // The version and the coordinator epoch.
-        if (header.Kind == BatchKind.Marker)
-        {
-            return Encode(header, ReadMarker(batch, header) is { IsCommit: true }, value);
-        }
+        return header.Kind == BatchKind.Marker
+            ? Encode(header, ReadMarker(batch, header) is { IsCommit: true }, KafkaValue)
+            : EmptyCommit(header.BaseOffset, header.MaxTimestamp);
+    }
 
-        BatchHeader marker = HeaderOf(header.BaseOffset, header.MaxTimestamp) with
+    /// <summary>Creates Kafka's commit marker of a transaction without records.</summary>
+    internal static byte[] EmptyCommit(Offset offset, EntryTimestamp time)
+    {
+        BatchHeader marker = HeaderOf(offset, time) with
         {
             Attributes = BatchHeader.ControlBit | BatchHeader.TransactionalBit,
             ProducerId = UnusedProducer,
             ProducerEpoch = 0,
         };
-        return Encode(marker, isCommit: true, value);
+        return Encode(marker, isCommit: true, KafkaValue);
     }
 
     /// <summary>True if the batch has exactly the record that <see cref="Placeholder"/> writes.</summary>

@@ -96,6 +96,7 @@ internal static class NativeLoads
         (RequestKind.DiscardDeadLetters, $"DISCARD-DEAD-LETTERS {{{Queue},'filter':{{'key':'{Text}'}}}}"),
         (RequestKind.DescribeQueue, $"DESCRIBE-QUEUE {{{Queue}}}"),
         (RequestKind.UnblockRecord, $"UNBLOCK-RECORD {{{Queue},'partition':0,'offset':0}}"),
+        (RequestKind.DeclareQueue, $"DECLARE-QUEUE {{{Queue},'configs':{{'walrus.share.backoff.ms':'5'}}}}"),
         (RequestKind.CreateQueue, $"CREATE-QUEUE {{'topic':'{Name}','group':'{Name}','partitions':1024}}"),
         (RequestKind.WhoAmI, "WHOAMI {}"),
         (RequestKind.NodeReport, "NODE-REPORT {'node':1,'full':true}"),

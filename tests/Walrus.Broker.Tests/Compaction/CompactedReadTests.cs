@@ -59,6 +59,7 @@ public sealed class CompactedReadTests
             (await client.GetAsync(Topic)).ShouldNotBeNull();
         }
 
+        await client.ConfigureGroupAsync("workers", new Dictionary<string, string?> { ["walrus.share.backoff.ms"] = "0" });
         IReadOnlyList<Delivery> unacknowledged = await client.ReceiveBatchAsync(Topic, "workers", 3);
         await client.WriteAsync(Written[6..]);
 

@@ -67,7 +67,7 @@ public sealed class MirrorCommandTests
     }
 
     [Fact]
-    public async Task Promote_AfterARestartWithAGroupAheadOnTheTarget_KeepsItsOffset()
+    public async Task Promote_AfterARestartWithAnIdleGroupAheadOnTheTarget_SetsTheOffsetOfTheSource()
     {
         await using MirrorSites sites = await StartAsync();
         await FillAsync(sites.Source);
@@ -77,11 +77,9 @@ public sealed class MirrorCommandTests
         old.Commit([new TopicPartitionOffset(Topic, 0, 1)]);
         moved.Commit([new TopicPartitionOffset(Topic, 0, 3)]);
 
-        (await sites.RunAsync(4, "status", Topic)).ShouldContain("at offset 3 instead of 1");
-        (await sites.RunAsync(1, "promote", Topic)).ShouldMention("at offset 3 instead of 1", "groups reset", "--accept-losses");
-        (await sites.RunAsync(0, "promote", Topic, "--accept-losses")).ShouldContain("group billing is ahead of the source");
+        await sites.RunAsync(0, "promote", Topic);
 
-        moved.Committed([new TopicPartition(Topic, 0)], Wait.Timeout)[0].Offset.Value.ShouldBe(3);
+        moved.Committed([new TopicPartition(Topic, 0)], Wait.Timeout)[0].Offset.Value.ShouldBe(1);
     }
 
     [Fact]

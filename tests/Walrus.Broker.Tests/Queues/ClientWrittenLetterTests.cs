@@ -41,7 +41,7 @@ public sealed class ClientWrittenLetterTests : IAsyncLifetime
         await WalrusCli.RunAsync(Retry);
         await WalrusCli.RunAsync(Retry);
 
-        List<EntryData> records = await Client.ReadAllAsync(Topic);
+        List<EntryData> records = await Client.ReplayAsync();
         records.Select(static record => record.Text).ShouldBe(["order", "order"]);
         records[^1].Headers.Select(static header => header.Key).ShouldBe([RetriedRecords.OnlyGroupHeader]);
     }
@@ -114,7 +114,7 @@ public sealed class ClientWrittenLetterTests : IAsyncLifetime
     private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) =>
         new($"walrus-dead-{name}", Encoding.UTF8.GetBytes(value));
 
-    private async Task<IEnumerable<string?>> ValuesAsync() => (await Client.ReadAllAsync(Topic)).Select(static record => record.Text);
+    private async Task<IEnumerable<string?>> ValuesAsync() => (await Client.ReplayAsync()).Select(static record => record.Text);
 
     private async Task FailAsync(string value, string letters = Own, string group = Group)
     {

@@ -33,7 +33,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
     [Fact]
     public async Task Retry_OfAMisspeltGroup_NamesTheGroup() =>
         (await WalrusCli.FailAsync("groups", "retry", Topic, "wrokers", "--addr", _broker.Address))
-            .ShouldMention("group wrokers", "no dead-letter topic");
+            .ShouldMention("unknown group wrokers");
 
     [Fact]
     public async Task Retry_OfADeletedGroup_Republishes()
@@ -75,6 +75,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
     [Fact]
     public async Task Retry_IntoARecreatedTopic_SkipsAnotherRecordWithTheSameOffsetAndTime()
     {
+        await Client.SetAsync("errors.deadletterqueue.copy.record.enable=false");
         await RejectAsync("old");
         await Client.DeleteAsync(Topic);
         await Client.CreateTopicAsync(Topic);
@@ -131,7 +132,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
         (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 1, Missing: 0));
         (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 0, Missing: 0));
 
-        EntryData record = (await Client.ReadAllAsync(Topic))[1];
+        EntryData record = (await Client.ReplayAsync())[1];
         (record.Text, record.FindHeader("source"), record.FindHeader("__dlq.errors.topic")).ShouldBe(("job", header, null));
     }
 
@@ -158,7 +159,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
 
         (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--addr", target.Address)).ShouldMention("has no offset 7 yet");
 
-        EntryData record = (await moved.ReadAllAsync(Topic))[1];
+        EntryData record = (await moved.ReplayAsync())[1];
         (record.Text, record.FindHeader("source")).ShouldBe(("job", "web"));
         (await moved.ListDeadLettersAsync(new(Topic, Group))).Letters.ShouldHaveSingleItem().SourceOffset.ShouldBe(7);
     }
@@ -209,7 +210,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
 
         (await Client.RetryDeadLettersAsync(Dead, "fixers")).Republished.ShouldBe(1);
 
-        List<EntryData> letters = await Client.ReadAllAsync(Dead);
+        List<EntryData> letters = await Client.ReplayAsync(Dead, "fixers");
         HeadersOf(letters[1]).ShouldBe([.. HeadersOf(letters[0]), "walrus-only-group=fixers"]);
         (await Client.RetryDeadLettersAsync(Topic, Group)).Republished.ShouldBe(1);
 
@@ -243,5 +244,5 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime
         await Client.UntilAsync(static at => at.Lag == 0);
     }
 
-    private async Task<IEnumerable<string?>> ValuesAsync() => (await Client.ReadAllAsync(Topic)).Select(static record => record.Text);
+    private async Task<IEnumerable<string?>> ValuesAsync() => (await Client.ReplayAsync()).Select(static record => record.Text);
 }

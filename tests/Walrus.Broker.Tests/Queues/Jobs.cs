@@ -12,6 +12,7 @@ internal static class Jobs
     public const string Group = "workers";
     public const string Dead = "dead";
     public const string DeadLetters = "errors.deadletterqueue.topic.name=dead";
+    public const string NoBackoff = "walrus.share.backoff.ms=0";
     public const string Accepts = "errors.deadletterqueue.group.enable";
 
     public static IReadOnlyList<WalrusTopic> Topics { get; } =
@@ -30,6 +31,13 @@ internal static class Jobs
 
     public static Task<List<EntryData>> ReadAllAsync(this WalrusClient client, string topic) =>
         client.TakeAsync(topic, $"{Guid.NewGuid()}", new() { IsWhole = true }).Select(one => one.Data).ToListAsync().AsTask();
+
+    /// <summary>Rewinds a queue, and takes all records that it sees, with its retries.</summary>
+    public static async Task<List<EntryData>> ReplayAsync(this WalrusClient client, string topic = Topic, string group = Group)
+    {
+        await client.SeekGroupAsync(topic, group, SeekPlace.Start);
+        return await client.TakeAsync(topic, group, new() { IsWhole = true }).Select(one => one.Data).ToListAsync();
+    }
 
     public static Task UntilAsync(this WalrusClient client, Func<GroupPartitionDocument, bool> holds) =>
         Wait.UntilAsync(async () => holds((await client.GroupAsync(Topic, Group)).Partitions[0]));

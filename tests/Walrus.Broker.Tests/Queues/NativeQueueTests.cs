@@ -17,6 +17,7 @@ public sealed class NativeQueueTests
         await using WalrusClient client = Connect(broker.Address);
         await WalrusCli.RunAsync(
             "groups", "config", Group, DeadLetters, $"errors.deadletterqueue.copy.record.enable={copies}", "--addr", broker.Address);
+        await client.SetAsync(NoBackoff);
         await client.AddAsync("a", "poison", "b");
 
         while (await client.NextAsync() is [_, ..] batch)
@@ -27,7 +28,7 @@ public sealed class NativeQueueTests
         await client.UntilAsync(at => at.Lag == 0);
         EntryData letter = (await client.ReadAllAsync(Dead)).ShouldHaveSingleItem();
         (letter.Text, letter.FindHeader("__dlq.errors.offset"), letter.FindHeader("__dlq.errors.delivery.count"))
-            .ShouldBe((letterValue, "1", "5"));
+            .ShouldBe((letterValue, "1", "11"));
         (await WalrusCli.NotesAsync("groups", "retry", Topic, Group, "--addr", broker.Address)).ShouldContain("1 dead letter republished");
         (await client.RetryDeadLettersAsync(Topic, Group)).Republished.ShouldBe(0);
         (await client.NextAsync()).Select(one => (one.Data.Text, one.Count)).ShouldBe([("poison", 1)]);
@@ -38,7 +39,7 @@ public sealed class NativeQueueTests
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
         await using WalrusClient client = Connect(broker.Address);
-        await client.SetAsync(DeadLetters);
+        await client.SetAsync(DeadLetters, "errors.deadletterqueue.copy.record.enable=false");
         await client.AddAsync("a");
         await (await client.NextAsync())[0].RejectAsync();
         await client.UntilAsync(at => at.Lag == 0);
@@ -78,7 +79,7 @@ public sealed class NativeQueueTests
         await using (WalrusBroker first = await WalrusBroker.StartAsync(new() { Topics = Topics, DataDirectory = data }))
         {
             await using WalrusClient before = Connect(first.Address);
-            await before.SetAsync(DeadLetters);
+            await before.SetAsync(DeadLetters, NoBackoff);
             await WalrusCli.RunAsync("topics", "configure", Dead, $"{Accepts}=false", "--addr", first.Address);
             await before.AddAsync("released", "rejected");
             IReadOnlyList<Delivery> batch = await before.NextAsync();

@@ -69,7 +69,7 @@ public sealed class OpenLetterTests : QueueFixture
 
         await RunAsync("groups retry jobs workers --letter 0:1 --value fixed");
 
-        EntryData record = (await Client.ReadAllAsync(Topic))[^1];
+        EntryData record = (await Client.ReplayAsync())[^1];
         (record.Text, record.Key!.Value.Span[0], record.FindHeader("walrus-only-group")).ShouldBe(("fixed", (byte)'b', Group));
         (await OpenOffsetsAsync()).ShouldBe([0, 2]);
     }
@@ -156,13 +156,14 @@ public sealed class OpenLetterTests : QueueFixture
     }
 
     [Theory]
-    [InlineData("groups config workers errors.deadletterqueue.topic.name=")]
+    [InlineData("groups config workers errors.deadletterqueue.topic.name=other")]
     [InlineData("groups delete workers")]
     [InlineData("groups delete jobs workers")]
     [InlineData("topics delete jobs")]
     public async Task Command_ThatAbandonsOpenLetters_WarnsAndLeavesThemGuarded(string command)
     {
         await RejectThreeAsync();
+        await RunAsync($"topics create other {Accepts}=true");
 
         (await NotesAsync(command)).ShouldMention("3 dead letters open", Letters);
 

@@ -113,7 +113,7 @@ public sealed class ApplicationTests
     [Theory]
     [InlineData("reject")]
     [InlineData("throw")]
-    public async Task FailedRecord_AfterTheGroupLostItsDeadLetterTopic_StaysLockedAndFailsTheHealthCheck(string action)
+    public async Task FailedRecord_AfterTheGroupsDeadLetterTopicWasReset_IsALetterInTheDefaultTopic(string action)
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
         using IHost host = Application(broker.Address, walrus => walrus.AddQueueHandler<string, Billing>("orders", "billing", options =>
@@ -129,9 +129,6 @@ public sealed class ApplicationTests
 
         await client.PutAsync("orders", action);
 
-        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Entries["walrus"].Description!.Contains("stay locked"));
-        (await client.GroupAsync("orders", "billing")).Partitions[0].InFlight.ShouldBe(1);
-        await client.CreateQueueAsync("orders", "billing");
         await Wait.UntilAsync(async () => (await client.ListDeadLettersAsync(new("orders", "billing"))).Total == 1);
         (await health.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
         await host.StopAsync();

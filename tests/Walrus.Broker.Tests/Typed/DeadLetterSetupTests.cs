@@ -25,9 +25,9 @@ public sealed class DeadLetterSetupTests : TypedClientFixture
         await RejectAsync("order");
         await Connection.Admin.RetryDeadLettersAsync(Topic, Group);
         QueueRecord<string> received = await Connection.Consumer.ReceiveAsync<string>(Topic, Group).FirstAsync().Soon();
-        TopicRecord<string> read = (await ReadAsync<string>())[^1];
 
-        await Connection.Producer.ProduceAsync("shipments", new ProducerRecord<string>(null, read.Value) { Headers = read.Headers });
+        await Connection.Producer.ProduceAsync(
+            "shipments", new ProducerRecord<string>(null, received.Value) { Headers = received.Headers });
 
         received.Headers[RetriedRecords.OnlyGroupHeader].ShouldBeNull();
         (await Connection.Consumer.ReceiveAsync<string>("shipments", "shipping").FirstAsync().Soon()).Value.ShouldBe("order");

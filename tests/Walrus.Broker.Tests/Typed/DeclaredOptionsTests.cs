@@ -17,7 +17,7 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task NewGroup_WithDefaultOptions_OutlastsAnOutageAndCopiesItsLetters(bool operatorNamesTopic)
+    public async Task NewGroup_WithDefaultOptions_OutlastsAnOutageWithoutConfigsOfItsOwn(bool operatorNamesTopic)
     {
         if (operatorNamesTopic)
         {
@@ -27,9 +27,10 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
 
         IReadOnlyDictionary<string, string> configs = await DeployAsync(new());
 
-        int delays = int.Parse(configs[Limit]) - 1;
-        TimeSpan.FromMilliseconds(int.Parse(configs[Backoff]) * ((1 << delays) - 1)).ShouldBeGreaterThan(TimeSpan.FromMinutes(10));
-        configs[Copies].ShouldBe("true");
+        QueueDocument queue = await DescribeAsync();
+        int delays = queue.DeliveryLimit!.Value - 1;
+        TimeSpan.FromMilliseconds(queue.BackoffMs!.Value * ((1 << delays) - 1)).ShouldBeGreaterThan(TimeSpan.FromMinutes(10));
+        configs.Count.ShouldBe(operatorNamesTopic ? 1 : 0);
     }
 
     [Fact]
@@ -73,8 +74,21 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
     }
 
     [Fact]
-    public async Task MaxBackoff_BelowTheDefaultBackoff_LowersThatDefault() =>
-        (await DeployAsync(new() { MaxBackoff = TimeSpan.FromMilliseconds(200) }))[Backoff].ShouldBe("200");
+    public async Task MaxBackoff_BelowTheDefaultBackoff_LowersThatDefault()
+    {
+        await DeployAsync(new() { MaxBackoff = TimeSpan.FromMilliseconds(200) });
+
+        (await DescribeAsync()).BackoffMs.ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task DropFailedRecords_OmittedByTheNextDeployment_Ends()
+    {
+        await DeployAsync(new() { DropFailedRecords = true });
+        (await DescribeAsync()).HasDeadLetterTopic.ShouldBeFalse();
+
+        (await DeployAsync(new())).ShouldBeEmpty();
+    }
 
     [Fact]
     public async Task OrderByKey_SetToFalseLater_KeepsTheOrderAndIsLogged()
@@ -89,7 +103,6 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
 
     [Theory]
     [InlineData("walrus.share.order", "none", "key")]
-    [InlineData(Copies, "false", "true")]
     public async Task Consumer_AgainstAnOperatorsConfig_DoesNotStart(string config, string value, string needed)
     {
         await Connection.Admin.SetAsync($"{config}={value}");
@@ -103,12 +116,14 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
     [Fact]
     public async Task Group_WhoseConfigsAnOperatorResets_HasNoneLeft()
     {
-        await DeployAsync(new());
+        await DeployAsync(new() { Backoff = TimeSpan.FromSeconds(60), DeliveryLimit = 3 });
 
-        await Connection.Admin.SetAsync($"{Backoff}=", $"{Limit}=", $"{Copies}=", "errors.deadletterqueue.topic.name=");
+        await Connection.Admin.SetAsync($"{Backoff}=", $"{Limit}=");
 
         (await Connection.Admin.GetGroupConfigsAsync(Group)).ShouldBeEmpty();
     }
+
+    private async Task<QueueDocument> DescribeAsync() => (await Connection.Admin.DescribeGroupAsync(Group, Topic))[0].Queue!;
 
     /// <summary>Starts a consumer, lets it accept one record, and returns the group's configs.</summary>
     private async Task<IReadOnlyDictionary<string, string>> DeployAsync(QueueOptions options, EventLog? log = null)

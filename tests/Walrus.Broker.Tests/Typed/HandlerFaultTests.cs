@@ -146,7 +146,7 @@ public sealed class HandlerFaultTests : TypedClientFixture
     }
 
     [Fact]
-    public async Task Rejects_OfABurstBeforeAShutdown_AllArriveAndShareTheirDescriptions()
+    public async Task Rejects_OfABurstBeforeAShutdown_AllArriveWithoutADescription()
     {
         const int Count = 1_000;
         int descriptions = 0;
@@ -160,7 +160,7 @@ public sealed class HandlerFaultTests : TypedClientFixture
         await host.StopAsync();
 
         await Server.TestKit.WaitForRecordsAsync("workers.dead", count: Count, timeout: Wait.Timeout);
-        descriptions.ShouldBeInRange(1, Count / 2);
+        descriptions.ShouldBe(0);
 
         Task RejectAsync(QueueRecord<int> record, CancellationToken cancellationToken)
         {

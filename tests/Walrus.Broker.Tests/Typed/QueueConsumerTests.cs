@@ -78,26 +78,27 @@ public sealed class QueueConsumerTests : TypedClientFixture
     }
 
     [Fact]
-    public async Task Consumer_ThatMayNotConfigureItsGroup_StartsOnlyWithDeadLetters()
+    public async Task Consumer_ThatMayOnlyRead_HasDeadLettersButNoOrder()
     {
         const string Password = "a-long-password";
-        WalrusGrant[] grants = [new("read", "group", Group), new("describe-configs", "group", Group), new("read", "topic", Topic)];
+        WalrusGrant[] grants = [new("read", "group", Group), new("read", "topic", Topic)];
         await using WalrusBroker secure = await WalrusBroker.StartAsync(
             new() { AdminPassword = Password, Topics = Topics, Users = [new("shop", Password) { Grants = grants }] });
         await using WalrusConnection admin = new($"walrus://admin:{Password}@{secure.Address}");
         await using WalrusConnection shop = new($"walrus://shop:{Password}@{secure.Address}");
         await admin.Producer.ProduceAsync(Topic, "key", 7);
 
-        (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message
-            .ShouldMention(Letters, "create-queue jobs workers --worker shop");
+        Task ordering = shop.Consumer.ReceiveAsync<int>(Topic, Group, new() { OrderByKey = true }).FirstAsync().Soon();
+        (await Should.ThrowAsync<QueueSetupException>(ordering)).Message
+            .ShouldMention("order=key", "create-queue jobs workers --worker shop");
 
-        await admin.Admin.SetAsync(DeadLetters);
-        (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message.ShouldMention("copy.record.enable=true");
+        await foreach (QueueRecord<int> record in shop.Consumer.ReceiveAsync<int>(Topic, Group, _options).Take(1))
+        {
+            record.Reject("invalid");
+        }
 
-        await admin.Admin.SetAsync("errors.deadletterqueue.copy.record.enable=true");
-        (await FirstAsync()).Value.ShouldBe(7);
-
-        Task<QueueRecord<int>> FirstAsync() => shop.Consumer.ReceiveAsync<int>(Topic, Group, _options).FirstAsync().Soon();
+        await secure.TestKit.WaitForGroupAsync(Group, Topic, Wait.Timeout);
+        (await admin.Reader.ReadAsync<int>(Letters).SingleAsync()).Value.ShouldBe(7);
     }
 
     [Fact]

@@ -34,10 +34,8 @@ public sealed class QueueHostingTests : TypedClientFixture
         spans.Where(static span => span.DisplayName == "process jobs").Select(static span => span.ParentSpanId).ShouldBe([sent, sent]);
         (await Connection.Admin.GetGroupConfigsAsync(Group)).Select(static config => $"{config.Key}={config.Value}").ShouldBe(
             [
-                "errors.deadletterqueue.copy.record.enable=true", "errors.deadletterqueue.topic.name=failed",
-                "share.delivery.count.limit=11", "walrus.share.backoff.max.ms=60000", "walrus.share.backoff.ms=1000",
-                "walrus.share.declared.configs=errors.deadletterqueue.copy.record.enable,errors.deadletterqueue.topic.name,"
-                    + "share.delivery.count.limit,walrus.share.backoff.max.ms,walrus.share.backoff.ms",
+                "errors.deadletterqueue.topic.name=failed", "walrus.share.backoff.max.ms=60000",
+                "walrus.share.declared.configs=errors.deadletterqueue.topic.name,walrus.share.backoff.max.ms",
             ],
             ignoreOrder: true);
     }

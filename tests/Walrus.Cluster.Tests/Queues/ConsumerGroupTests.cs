@@ -443,7 +443,8 @@ public sealed class ConsumerGroupTests
         description.Places.Select(place => place.Position).ShouldBe([new Offset(2), new Offset(2), new Offset(2)]);
     });
 
-    private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
+    private static void Run(Func<FakeCluster, Task> test) =>
+        FakeCluster.Run(() => EagerQueue.In(FakeCluster.WithCursors(3), Billing), test);
 
     private static Task<QueueRpcResponse> Take(FakeNode node, int max) =>
         node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();

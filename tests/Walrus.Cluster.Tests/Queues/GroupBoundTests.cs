@@ -258,7 +258,7 @@ public sealed class GroupBoundTests
     });
 
     [Fact]
-    public void Group_ThatNobodyUses_ForgetsHowOftenEntriesWereHandedOut() => Run(async cluster =>
+    public void Group_ThatNobodyUses_RemembersHowOftenEntriesWereHandedOut() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
         QueueRpcResponse first = await Receive(cluster[1], 1);
@@ -272,7 +272,7 @@ public sealed class GroupBoundTests
             cluster[1].Host.Reconcile(cluster.Scene.State);
         }
 
-        (await Receive(cluster[1], 1)).Deliveries[0].Count.ShouldBe(1);
+        (await Receive(cluster[1], 1)).Deliveries[0].Count.ShouldBe(3);
     });
 
     /// <summary>
@@ -389,7 +389,8 @@ public sealed class GroupBoundTests
         QueueLimits.VisibilityMin.ShouldBeLessThan(QueueLimits.VisibilityMax);
     }
 
-    private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
+    private static void Run(Func<FakeCluster, Task> test) =>
+        FakeCluster.Run(() => EagerQueue.In(FakeCluster.WithCursors(3), Billing), test);
 
     private static Task<QueueRpcResponse> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();

@@ -136,7 +136,7 @@ public sealed class OrderedQueueTests
 
     private static void Configure(FakeCluster cluster, string order, FakeNode? only = null)
     {
-        QueueSettings settings = QueueSettings.None.With([new(QueueConfig.Order.Name, order)]);
+        QueueSettings settings = QueueSettings.None.With([new(QueueConfig.Order.Name, order), new(QueueConfig.Backoff.Name, "0")]);
         cluster.Scene.Does(new ConfigureQueue(cluster.Scene.State.Queues.Version, Billing.Value, settings));
         cluster.Nodes.Where(node => only is null || node == only).ToList().ForEach(node => node.Learn(cluster.Scene.State));
     }

@@ -73,7 +73,7 @@ public sealed class RetryTests
         FailOnce();
         FailOnce();
         First.HandOut(Offset.Zero, Stamp, Second);
-        First.TakeUnstored().ShouldBeEmpty();
+        First.TakeUnstored().ShouldHaveSingleItem().Count.ShouldBe(2);
 
         _group.Configure(Twice);
         First.Expire(Second);
@@ -183,9 +183,9 @@ public sealed class RetryTests
         (byte[] Bytes, Func<byte[], byte[]?> Recode)[] cases =
         [
             (QueueRequestCodec.Encode(request), bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
-            (QueueRequestCodec.Encode(request with { KeepsExhausted = true, IsUnused = true, Reason = "größer" }),
+            (QueueRequestCodec.Encode(request with { KeepsExhausted = true, IsUnused = true, Reason = "größer", Error = "E\n at" }),
                 bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
-            (QueueRequestCodec.Encode(request with { IsolatesSuspects = true, RunsAlone = true, OnlyAdvances = true, Delay = Second }),
+            (QueueRequestCodec.Encode(request with { IsolatesSuspects = true, RunsAlone = true, IsMirrored = true, Delay = Second }),
                 bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
             (Whole(QueueRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 2, entry) { IsSuspect = true }] }),
                 bytes => QueueResponseCodec.Decode(bytes) is { } one ? Whole(one) : null),

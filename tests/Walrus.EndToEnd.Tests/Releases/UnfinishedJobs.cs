@@ -5,11 +5,14 @@ using Walrus.Protocol;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>A running worker that leaves a blocked key, dead letters and pending scheduled records, and finishes them on request.</summary>
+/// <remarks>The worker sends only requests that the older release knows, as an application on that release's package does.</remarks>
 internal sealed class UnfinishedJobs : IAsyncDisposable
 {
     private const string Topic = "jobs";
     private const string Delayed = "jobs.delayed";
     private const string Group = "workers";
+    private const string Letters = "workers.dead";
+    private const string AcceptsLetters = "errors.deadletterqueue.group.enable";
     private const string Blocker = "blocker";
 
     private readonly WalrusConnection _walrus;
@@ -26,9 +29,17 @@ internal sealed class UnfinishedJobs : IAsyncDisposable
         await _walrus.Admin.CreateTopicAsync(Topic, partitions: 3);
         await _walrus.Admin.CreateScheduleAsync(Topic, Delayed, TimeSpan.FromDays(1));
         await _walrus.Producer.ProduceAsync(Topic, "blocked", Blocker);
-        TimeSpan backoff = TimeSpan.FromSeconds(2);
-        QueueOptions options = new() { Concurrency = 4, OrderByKey = true, DeliveryLimit = 1_000, Backoff = backoff, MaxBackoff = backoff };
-        _working = _walrus.Consumer.ProcessAsync<string>(Topic, Group, HandleAsync, options, _stop.Token);
+        await _walrus.Admin.CreateTopicAsync(Letters, settings: new SettingsPatch().WithConfig(AcceptsLetters, "true"));
+        await _walrus.Admin.ConfigureGroupAsync(Group, new Dictionary<string, string?>(StringComparer.Ordinal)
+        {
+            ["errors.deadletterqueue.topic.name"] = Letters,
+            ["errors.deadletterqueue.copy.record.enable"] = "true",
+            ["share.delivery.count.limit"] = "1000",
+            ["walrus.share.order"] = "key",
+            ["walrus.share.backoff.ms"] = "2000",
+            ["walrus.share.backoff.max.ms"] = "2000",
+        });
+        _working = WorkAsync();
     }
 
     /// <summary>Adds one unfinished job of each kind, and waits until the worker has passed them.</summary>
@@ -80,21 +91,37 @@ internal sealed class UnfinishedJobs : IAsyncDisposable
         "the jobs are handled",
         () => $"Missing: {string.Join(", ", values.Except(_handled))}. The worker is {_working.Status}.");
 
-    private Task HandleAsync(QueueRecord<string> job, CancellationToken cancellationToken)
+    private async Task WorkAsync()
     {
-        if (!_isRepaired && job.Value == Blocker)
+        while (!_stop.IsCancellationRequested)
         {
-            job.Release();
+            try
+            {
+                IReadOnlyList<Delivery> jobs =
+                    await _walrus.Admin.ReceiveBatchAsync(Topic, Group, 4, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(1));
+                await Task.WhenAll(jobs.Select(HandleAsync));
+            }
+            catch (WalrusException)
+            {
+                // A node is restarting. The queue delivers the records again.
+            }
         }
-        else if (!_isRepaired && job.Value.StartsWith("bad", StringComparison.Ordinal))
+    }
+
+    private Task HandleAsync(Delivery job)
+    {
+        string value = job.Data.Text!;
+        if (!_isRepaired && value == Blocker)
         {
-            job.Reject($"cannot handle {job.Value}");
-        }
-        else
-        {
-            _handled.Enqueue(job.Value);
+            return job.ReleaseAsync();
         }
 
-        return Task.CompletedTask;
+        if (!_isRepaired && value.StartsWith("bad", StringComparison.Ordinal))
+        {
+            return job.RejectAsync($"cannot handle {value}", CancellationToken.None);
+        }
+
+        _handled.Enqueue(value);
+        return job.AckAsync();
     }
 }

@@ -50,16 +50,16 @@ internal sealed class AccountWorkload(Site site, SoakLog log) : ISoakWorkload
         log.Note($"{Topic} has {postings.Count} postings, and {_retried} retried dead letters");
     }
 
-    /// <summary>The relay may repeat a record, and a retry appends a letter's record again.</summary>
+    /// <summary>The relay may repeat a record. A reader sees no retried job.</summary>
     public Func<Site, Task> Checkpoint()
     {
         int[] delivered = [.. _delivered.Keys];
         return async target =>
         {
             await using WalrusConnection walrus = target.ConnectAsGroupMember();
-            List<int> numbers = await walrus.Reader.ReadAsync<AccountEvent>(Topic)
-                .Where(static record => record.Headers[RetriedRecords.OnlyGroupHeader] is null)
-                .Select(static record => record.Value.Number).ToListAsync();
+            List<TopicRecord<AccountEvent>> records = await walrus.Reader.ReadAsync<AccountEvent>(Topic).ToListAsync();
+            List<int> numbers = records.ConvertAll(static record => record.Value.Number);
+            RecordAudit.None(Topic, "retried", records.Where(static record => record.Headers[RetriedRecords.OnlyGroupHeader] is not null));
             RecordAudit.None(Topic, "lost", delivered.Except(numbers));
             RecordAudit.InOrder(Topic, numbers.Distinct().Select(static number => (number % Accounts, (long)number)));
         };

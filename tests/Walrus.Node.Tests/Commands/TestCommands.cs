@@ -21,7 +21,7 @@ internal static class TestCommands
         new(node.View, topics, node.Proposer, node.Data, TimeProvider.System);
 
     public static DeliveryCommands Deliveries(ClusterNode node, TopicLookup topics, TimeProvider time) =>
-        new(new DeliveryService(topics, topics, node.Data.Cursors, node.Data.Groups, time));
+        new(new DeliveryService(node.View, topics, topics, node.Data.Cursors, node.Data.Groups, time));
 
     public static TopicCommands Topics(ClusterNode node, TopicLookup topics, CommittedEnds? ends = null) => new(
         new TopicService(node.View, topics, Services(node, topics).Metadata, ends ?? node.Data.Ends, TimeProvider.System),

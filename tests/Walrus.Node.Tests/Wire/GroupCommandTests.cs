@@ -16,6 +16,7 @@ public sealed class GroupCommandTests
             (await client.AskAsync($"PUT logs {payload}")).ShouldBe("OK");
         }
 
+        (await client.AskAsync("""CONFIGURE-GROUP {"group":"billing","configs":{"walrus.share.backoff.ms":"0"}}""")).ShouldStartWith("{");
         string[] lines = (await client.AskAsync("RECEIVE logs billing 60000 2"))!.Split('\n');
         lines[0].ShouldBe("OK 2");
         lines[2].ShouldBe("one");
@@ -99,6 +100,7 @@ public sealed class GroupCommandTests
         await using NodeFixture node = await NodeFixture.StartAsync();
         await using WalrusClient client = new(new WalrusClientOptions { Host = "127.0.0.1", Port = node.Host.Client.Port });
         await client.RegisterAsync("wide", 3);
+        await client.ConfigureGroupAsync("g", new Dictionary<string, string?> { ["walrus.share.backoff.ms"] = "0" });
         for (int i = 0; i < 30; i++)
         {
             await client.PutAsync("wide", $"{i}");

@@ -87,6 +87,9 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
     /// </summary>
     public Guid Connection { get; set; }
 
+    /// <summary>True for <c>walrus-cli mirror</c>, which copies the retries that are hidden from other clients.</summary>
+    public bool IsMirror { get; set; }
+
     /// <summary>
     /// Assigns a new <c>Connection</c> ID after a forwarded request got no response. If that request reaches the transaction coordinator
     /// late, it then counts as a delayed request from an earlier connection.

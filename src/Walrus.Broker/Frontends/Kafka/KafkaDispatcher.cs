@@ -72,6 +72,7 @@ internal sealed class KafkaDispatcher
         // kafkajs sends no client software name. It does not retry EndTxn, so it is exempt from ConnectionFence, which rejects the first
         // transactional request on a new connection with a retriable error.
         call.Client.Connection = request.Software is null ? Guid.Empty : Guid.NewGuid();
+        call.Client.IsMirror = request.Software == ApiVersionsRequest.MirrorSoftware;
         return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)
         {
             Features = [new("group.version", 1), new("share.version", 1), new("transaction.version", 2)],

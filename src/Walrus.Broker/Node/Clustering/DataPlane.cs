@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
@@ -202,7 +203,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public CoordinatorRelay KafkaRelay { get; }
 
     /// <inheritdoc cref="CursorHost.ServeQueues"/>
-    public void ServeQueues(Func<Task<bool>> catchUp, DeadLetterSink deadLetters) => _cursorHost.ServeQueues(catchUp, deadLetters);
+    public void ServeQueues(Func<Task<bool>> catchUp, ILetterSink letters, Func<QueueKey, Task<ImmutableArray<Offset>?>> findStarts) =>
+        _cursorHost.ServeQueues(catchUp, letters, findStarts);
 
     /// <inheritdoc cref="ScheduleHost.Serve"/>
     public void ServeSchedules(ScheduleContext context) => Schedulers.Serve(_hooks.ForSchedules(context));

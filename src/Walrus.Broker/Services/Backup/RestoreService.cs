@@ -130,7 +130,7 @@ internal sealed class RestoreService(
     private async ValueTask<BrokerError?> RestoreGroupAsync(SavedGroupDocument group)
     {
         (PartitionId partition, BrokerError? error) = await FindAsync(group.Topic, group.Partition);
-        error ??= await restorer.ResumeAsync(partition, group, onlyAdvances: false);
+        error ??= await restorer.ResumeAsync(partition, group, isMirrored: false);
         if (error is null)
         {
             AuditScope.Current?.Record(

@@ -271,28 +271,18 @@ internal sealed class ConsumerGroupService(
             new(topic.Value, at.Partition, at.Position, at.End, at.Lag, MemberId: null) { DoneAbove = at.DoneAbove };
     }
 
-    private QueueDocument? QueueOf(GroupDocument group)
+    private QueueDocument QueueOf(GroupDocument group)
     {
-        if (view.State.Queues.Of(group.Group) is not { IsEmpty: false } settings)
-        {
-            return null;
-        }
-
-        int deliveryLimit = 0;
-        if (view.State.FindTopic(new TopicName(group.Topic)) is { } topic
-            && settings.PolicyFor(topic.Id) is { DeliveryLimit: < int.MaxValue } policy)
-        {
-            deliveryLimit = policy.DeliveryLimit;
-        }
-
+        QueueSettings settings = view.State.Queues.Of(group.Group);
+        RetryPolicy policy = settings.PolicyFor(view.State.FindTopic(new TopicName(group.Topic))?.Id ?? default);
         return new QueueDocument(
             group.Partitions.Sum(static at => at.InFlight),
             group.Partitions.Sum(static at => at.Retrying),
             group.Partitions.Sum(static at => at.Archiving),
-            HasDeadLetterTopic: settings.DeadLetterTopic is not null)
+            HasDeadLetterTopic: !settings.DropsFailed)
         {
-            DeliveryLimit = deliveryLimit,
-            BackoffMs = settings.Number(QueueConfig.Backoff),
+            DeliveryLimit = policy.DeliveryLimit,
+            BackoffMs = (int)policy.Backoff.TotalMilliseconds,
             OrdersByKey = settings.OrdersByKey,
             Waiting = settings.OrdersByKey ? [.. group.Partitions.Select(static at => at.Waiting).OfType<WaitingRecordsDocument>()] : null,
         };

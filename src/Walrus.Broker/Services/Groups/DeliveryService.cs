@@ -11,7 +11,7 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Delivers records to native consumers, and acknowledges, releases or extends their deliveries.</summary>
 internal sealed class DeliveryService(
-    TopicLookup topics, ITopicResolver resolver, SharedCursors cursors, QueueRouter groups, TimeProvider time)
+    IClusterView view, TopicLookup topics, ITopicResolver resolver, SharedCursors cursors, QueueRouter groups, TimeProvider time)
 {
     private readonly PartitionRotation _rotation = new();
 
@@ -80,6 +80,7 @@ internal sealed class DeliveryService(
             Delay = group.Delay,
             RunsAlone = group.RunsAlone,
             Reason = group.Reason,
+            Error = view.State.Level >= FormatLevel.Six ? group.Error : null,
         };
         QueueSettlement settled = await groups.SettleAsync(request, CancellationToken.None);
         if (settled.Status != CursorStatus.Done)

@@ -77,7 +77,7 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
             }
 
             Offset end = Offset.Max(position, committed);
-            Offset firstVisible = await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
+            Offset firstVisible = await reader.SkipHiddenAsync(topic.PartitionId(number), position, end, group.Value);
             long lag = Math.Max(0, Math.Min(end - firstVisible, end - position - known.DoneAbove));
             partitions.Add(new GroupPartitionDocument(number, position.Value, end.Value, lag, known.InFlight, known.DoneAbove)
             {
@@ -121,16 +121,6 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
 
             return await Configs.SetSharedAsync(new QueueKey(topic.Id, group), isShared: false);
         }
-    }
-
-    /// <summary>Creates a group at the log start offsets, unless it exists.</summary>
-    public async ValueTask<BrokerError?> CreateAtStartAsync(TopicMetadata topic, CursorName group)
-    {
-        QueueRpcRequest request = new(QueueVerb.Create, new QueueKey(topic.Id, group))
-        {
-            Starts = [.. topic.Partitions.Select(static partition => partition.Start)],
-        };
-        return ErrorOf(await groups.CallAsync(request, CancellationToken.None), topic.Name);
     }
 
     /// <summary><paramref name="asShareGroup"/> also adds the topic to the share group, if the position is valid.</summary>

@@ -146,7 +146,7 @@ internal sealed partial class GroupMonitor(
         OldestRecord? first = null;
         foreach (GroupPartitionProgress place in places)
         {
-            Result<OldestRecord?> record = await oldest.FindAsync(topic, place.Partition, place.Position);
+            Result<OldestRecord?> record = await oldest.FindAsync(topic, place.Partition, place.Position, isKafka ? null : group);
             first = OldestRecord.Older(first, record.Error is null ? record.Value : before?.Oldest);
         }
 

@@ -16,7 +16,7 @@ namespace Walrus.Broker.Services;
 internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, QueueConfigService queues)
 {
     /// <summary>Replaces a queue's progress in one partition. See <see cref="QueueRouter.ResumeAsync"/>.</summary>
-    public async ValueTask<BrokerError?> ResumeAsync(PartitionId partition, SavedGroupDocument group, bool onlyAdvances)
+    public async ValueTask<BrokerError?> ResumeAsync(PartitionId partition, SavedGroupDocument group, bool isMirrored)
     {
         if (!CursorName.TryParse(group.Group, out CursorName name)
             || RangesOf(group) is not { } done || FailuresOf(group) is not { } failed)
@@ -27,7 +27,7 @@ internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, Queu
         Offset position = new(group.Position);
         return (group.IsShareGroup ? await queues.SetSharedAsync(new QueueKey(partition.Topic, name), isShared: true) : null)
             ?? GroupAdminService.ErrorOf(
-                await data.Groups.ResumeAsync(partition, name, position, done, failed, onlyAdvances, CancellationToken.None),
+                await data.Groups.ResumeAsync(partition, name, position, done, failed, isMirrored, CancellationToken.None),
                 new TopicName(group.Topic));
     }
 

@@ -22,7 +22,7 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
 {
     private const int PositionsMax = 50_000;
 
-    private readonly ConcurrentDictionary<(PartitionId, Offset), (Offset At, long Time)> _found = [];
+    private readonly ConcurrentDictionary<(PartitionId, Offset, string? Queue), (Offset At, long Time)> _found = [];
 
     /// <summary>Uses the segments' arrival times where it has them, because retention does, and producers choose the timestamps.</summary>
     public static double RetentionUsed(PartitionMetadata partition, RetentionBounds retention, Offset at, long timestamp, long now)
@@ -45,8 +45,9 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
         return Math.Max(byAge, bySize);
     }
 
-    /// <summary>The value is null if no committed record follows the position.</summary>
-    public async ValueTask<Result<OldestRecord?>> FindAsync(TopicMetadata topic, PartitionNumber number, Offset position)
+    /// <summary>The value is null if no committed record follows the position. A <paramref name="queue"/> sees its retries.</summary>
+    public async ValueTask<Result<OldestRecord?>> FindAsync(
+        TopicMetadata topic, PartitionNumber number, Offset position, string? queue = null)
     {
         if (topic.Find(number) is not { } partition)
         {
@@ -55,9 +56,9 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
 
         PartitionId id = topic.PartitionId(number.Value);
         Offset from = Offset.Max(position, partition.Start);
-        if (!_found.TryGetValue((id, from), out (Offset At, long Time) record) || topic.Configuration.Extra.IsCompacted)
+        if (!_found.TryGetValue((id, from, queue), out (Offset At, long Time) record) || topic.Configuration.Extra.IsCompacted)
         {
-            PartitionRead read = await ReadAsync(id, partition, from);
+            PartitionRead read = await ReadAsync(id, partition, from, queue);
             if (read.Entries is not [var first, ..])
             {
                 return read.Status == PartitionReadStatus.AtEnd ? default(OldestRecord?) : BrokerError.Unavailable(read.Reason);
@@ -68,7 +69,7 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
                 _found.Clear();
             }
 
-            record = _found[(id, from)] = (first.Offset, first.Timestamp.UnixMilliseconds);
+            record = _found[(id, from, queue)] = (first.Offset, first.Timestamp.UnixMilliseconds);
         }
 
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -77,7 +78,7 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
         return new OldestRecord(Math.Clamp(record.Time, 0, Math.Max(0, now)), used);
     }
 
-    private async ValueTask<PartitionRead> ReadAsync(PartitionId id, PartitionMetadata partition, Offset from)
+    private async ValueTask<PartitionRead> ReadAsync(PartitionId id, PartitionMetadata partition, Offset from, string? queue)
     {
         if (PartitionReplicas.IsOffline(view, partition))
         {
@@ -86,7 +87,7 @@ internal sealed class OldestRecords(IClusterView view, IPartitionReader reader, 
 
         try
         {
-            return await reader.ReadAsync(id, from, bytesMax: 1, CancellationToken.None);
+            return await reader.ReadForAsync(queue, id, from, bytesMax: 1, CancellationToken.None);
         }
         catch (StorageException failure)
         {

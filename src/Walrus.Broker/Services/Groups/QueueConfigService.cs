@@ -45,6 +45,14 @@ internal sealed class QueueConfigService(IClusterView view, TopicLookup topics, 
         return error is null ? after : error;
     }
 
+    /// <summary>Sets configs that are missing, as an application's.</summary>
+    public Task<BrokerError?> SetDefaultsAsync(string group, params (QueueConfig Config, string Value)[] defaults) =>
+        UpdateAsync(group, (_, before) => before.WithDefaults(defaults));
+
+    /// <summary>Applies a <see cref="QueueDeclaration"/>. The caller has validated the configs.</summary>
+    public Task<BrokerError?> DeclareAsync(string group, IReadOnlyDictionary<string, string> declared) =>
+        UpdateAsync(group, (_, before) => new QueueDeclaration(before, declared).After);
+
     /// <summary>Adds a topic to those of a share group, or removes it.</summary>
     public Task<BrokerError?> SetSharedAsync(QueueKey key, bool isShared) => UpdateAsync(key.Name.Value, (state, before) => before with
     {

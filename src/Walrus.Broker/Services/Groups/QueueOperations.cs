@@ -14,6 +14,8 @@ internal sealed record OpenLetters(TopicMetadata Topic, long Count, OldestRecord
 internal sealed class QueueOperations(
     IClusterView view, TopicLookup topics, QueueRouter groups, OpenLetterCounter counter, OldestRecords oldest, TimeProvider time)
 {
+    public required LetterTopics LetterTopics { get; init; }
+
     /// <summary><paramref name="showsErrors"/> includes the handlers' errors, which can contain a record's data.</summary>
     public async ValueTask<Result<QueueStatusDocument>> DescribeAsync(TopicName name, string group, bool showsErrors)
     {
@@ -29,11 +31,20 @@ internal sealed class QueueOperations(
             return error;
         }
 
+        Result<string?> problem = await LetterTopics.FindProblemAsync(group);
+        if (problem.Error is not null)
+        {
+            return problem.Error;
+        }
+
         Result<OpenLetters?> letters = await FindOpenLettersAsync(topic, group);
         return letters.Map(open => new QueueStatusDocument(
             view.State.Queues.Of(group).IsPaused,
             open is null ? null : Describe(open),
-            [.. retries.Retries.Select(record => Describe(record, showsErrors))]));
+            [.. retries.Retries.Select(record => Describe(record, showsErrors))])
+        {
+            DeadLetterProblem = problem.Value,
+        });
     }
 
     /// <summary>The value is null if the group has no dead-letter topic.</summary>
@@ -111,11 +122,11 @@ internal sealed class QueueOperations(
             return BrokerError.Invalid($"invalid request: {request.Offset} is not a valid offset");
         }
 
-        if (request.DeadLetter && view.State.Queues.Of(request.Group).DeadLetterTopic is null)
+        if (request.DeadLetter && view.State.Queues.Of(request.Group).DropsFailed)
         {
             return BrokerError.Invalid(
-                $"invalid request: group {request.Group} has no dead-letter topic, so the record would be dropped; "
-                    + $"run `walrus-cli groups create-queue {name} {request.Group}`");
+                $"invalid request: group {request.Group} writes no dead letters, so the record would be dropped; "
+                    + $"run `walrus-cli groups config {request.Group} {QueueConfig.FailedRecords.Name}=keep`");
         }
 
         return null;

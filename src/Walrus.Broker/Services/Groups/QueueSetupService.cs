@@ -1,12 +1,14 @@
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
 /// <summary>Creates a queue with its dead letters. It changes nothing that exists, so it can be repeated.</summary>
-internal sealed class QueueSetupService(IClusterView view, TopicService topics, QueueConfigService configs, GroupAdminService groups)
+internal sealed class QueueSetupService(
+    IClusterView view, TopicService topics, LetterTopics letterTopics, QueueConfigService configs, QueueStarts starts, QueueRouter groups)
 {
     /// <summary><paramref name="authorize"/> is called with the dead-letter topic.</summary>
     public async ValueTask<BrokerError?> CreateAsync(TopicName topic, CreateQueueRequest request, Func<TopicName, BrokerError?> authorize)
@@ -17,10 +19,10 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
             return settings.Error ?? BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
         }
 
-        string name = settings.Value.Text(QueueConfig.DeadLetterTopic) ?? QueueDefaults.DeadLetterTopicOf(request.Group);
-        if (!TopicName.TryParse(name, out TopicName letters) || letters == topic)
+        TopicName letters = LetterTopics.NameOf(settings.Value, request.Group);
+        if (letters == topic)
         {
-            return BrokerError.Invalid($"invalid request: {name} cannot be the dead-letter topic of {topic}; choose another group name");
+            return BrokerError.Invalid($"invalid request: {letters} cannot be the dead-letter topic of {topic}; choose another group name");
         }
 
         if (request.Partitions is < 1 or > PartitionNumber.PartitionsMax)
@@ -32,7 +34,7 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
         [
             () => new(authorize(letters)),
             () => topics.EnsureAsync(topic, request.Partitions),
-            () => CreateLetterTopicAsync(letters),
+            () => letterTopics.EnsureAsync(letters),
             () => ConfigureAsync(request.Group, settings.Value, letters),
             () => CreateOffsetsAsync(topic, group),
         ];
@@ -47,39 +49,14 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
         return null;
     }
 
-    private async ValueTask<BrokerError?> CreateLetterTopicAsync(TopicName letters)
-    {
-        if (view.State.FindTopic(letters) is not null)
-        {
-            return QueueConfigService.FindDeadLetterProblem(view.State, letters) is { } problem
-                ? BrokerError.Invalid($"invalid request: {problem}")
-                : null;
-        }
-
-        SettingsPatch keepsEverything = new() { RetentionAge = new(TimeSpan.Zero), RetentionBytes = new(0) };
-        return await topics.CreateAsync(letters, partitions: 1, keepsEverything.WithConfig(QueueConfig.AcceptsDeadLetters, "true"));
-    }
-
-    /// <summary>The defaults are listed as the application's, so that its options can change them.</summary>
-    private async ValueTask<BrokerError?> ConfigureAsync(string group, QueueSettings stored, TopicName letters)
-    {
-        Dictionary<string, string?> defaults = new(StringComparer.Ordinal)
-        {
-            [QueueConfig.CopiesRecords.Name] = "true",
-            [QueueConfig.DeadLetterTopic.Name] = letters.Value,
-            [QueueConfig.DeliveryLimit.Name] = QueueDefaults.DeliveryLimit,
-            [QueueConfig.Backoff.Name] = $"{Math.Min(QueueDefaults.BackoffMs, stored.Number(QueueConfig.BackoffMax))}",
-        };
-        Dictionary<string, string?> missing =
-            defaults.Where(one => !stored.Configs.ContainsKey(one.Key)).ToDictionary(StringComparer.Ordinal);
-        if (missing.Count > 0)
-        {
-            IEnumerable<string> declared = stored.Text(QueueConfig.Declared)?.Split(',').Where(stored.Configs.ContainsKey) ?? [];
-            missing[QueueConfig.Declared.Name] = string.Join(',', declared.Union(missing.Keys, StringComparer.Ordinal));
-        }
-
-        return (await configs.ChangeAsync(group, missing)).Error;
-    }
+    /// <summary>Kafka's share consumers then get the retries of native ones.</summary>
+    private async ValueTask<BrokerError?> ConfigureAsync(string group, QueueSettings stored, TopicName letters) =>
+        await configs.SetDefaultsAsync(
+            group,
+            (QueueConfig.CopiesRecords, "true"),
+            (QueueConfig.DeadLetterTopic, letters.Value),
+            (QueueConfig.DeliveryLimit, $"{QueueSettings.NativeDeliveryLimit}"),
+            (QueueConfig.Backoff, $"{Math.Min(QueueSettings.NativeBackoffMs, stored.Number(QueueConfig.BackoffMax))}"));
 
     /// <summary>The queue then has a lag before its first worker starts, and a Kafka consumer begins at the oldest record too.</summary>
     private async ValueTask<BrokerError?> CreateOffsetsAsync(TopicName topic, CursorName group)
@@ -89,6 +66,16 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
             return BrokerError.TopicGone(topic);
         }
 
-        return await groups.CreateAtStartAsync(found, group);
+        QueueKey key = new(found.Id, group);
+        if (await starts.FindAsync(key) is not { } offsets)
+        {
+            return BrokerError.Unavailable($"the offsets of Kafka group {group}, at which the queue would start, cannot be read; retry");
+        }
+
+        QueueRpcRequest request = new(QueueVerb.Create, key)
+        {
+            Starts = offsets.IsEmpty ? [.. found.Partitions.Select(static partition => partition.Start)] : offsets,
+        };
+        return GroupAdminService.ErrorOf(await groups.CallAsync(request, CancellationToken.None), topic);
     }
 }

@@ -12,10 +12,9 @@ namespace Walrus.Broker.Services;
 internal sealed class RecordMover(IPartitionReader reader, ProduceService produce, TimeProvider time)
 {
     public const int ReadBytes = 64 * 1024;
+    public const int BatchBytes = 256 * 1024;
 
-    private const int BatchBytes = 256 * 1024;
-
-    private (PartitionId Partition, Offset From, IReadOnlyList<Entry> Entries) _last = (default, default, []);
+    private ((PartitionId, string?) Source, Offset From, IReadOnlyList<Entry> Entries) _last = (default, default, []);
 
     /// <summary>Returns the offset at which to continue after a read at <paramref name="from"/>, or null if it has not advanced.</summary>
     public static Offset? EndOf(in PartitionRead read, Offset from)
@@ -24,32 +23,35 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
         return next > from ? next : null;
     }
 
-    /// <summary>Waits until the node can take another append.</summary>
-    public ValueTask WaitForCapacityAsync() => produce.WaitForCapacityAsync();
+    public static int SizeOf(Entry record) => (int)RecordBatchWriter.RecordBytesMax(record.ToRecord());
 
     /// <summary>Reads a record that was committed. The value is null if it has been removed since.</summary>
-    public async ValueTask<Result<Entry?>> FindAsync(PartitionId partition, Offset at)
+    /// <remarks>A hidden record is found only with its <paramref name="group"/>.</remarks>
+    public async ValueTask<Result<Entry?>> FindAsync(PartitionId partition, Offset at, string? group)
     {
-        if (_last.Partition != partition || at < _last.From || _last.Entries is not [.., var newest] || at > newest.Offset)
+        if (_last.Source != (partition, group) || at < _last.From || _last.Entries is not [.., var newest] || at > newest.Offset)
         {
-            PartitionRead read = await ReadAsync(partition, at);
+            PartitionRead read = await ReadAsync(partition, at, group);
             bool isRemoved = read.Status == PartitionReadStatus.OutOfRange || (read.Status == PartitionReadStatus.AtEnd && read.Next > at);
             if (read.Status != PartitionReadStatus.Entries && !isRemoved)
             {
                 return BrokerError.Unavailable(read.Reason ?? $"offset {at} of partition {partition.Number} is not readable yet");
             }
 
-            _last = (partition, at, read.Entries);
+            _last = ((partition, group), at, read.Entries);
         }
 
-        return _last.Entries.FirstOrDefault(entry => entry.Offset == at);
+        int index = EntryOrder.Find(_last.Entries, at);
+        return index < _last.Entries.Count && _last.Entries[index].Offset == at ? _last.Entries[index] : default(Entry);
     }
 
-    public async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from)
+    public async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, string? group = null)
     {
         try
         {
-            return await reader.ReadAsync(partition, from, ReadBytes, CancellationToken.None);
+            return await (group is null
+                ? reader.ReadAsync(partition, from, ReadBytes, CancellationToken.None)
+                : reader.ReadForAsync(group, partition, from, ReadBytes, CancellationToken.None));
         }
         catch (StorageException failure)
         {
@@ -57,23 +59,25 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
         }
     }
 
-    /// <summary>Appends a record with the current time, so that its retention starts again.</summary>
+    /// <summary>Appends records as one batch with the current time, so that their retention starts again.</summary>
     /// <remarks>The topic's size limit does not apply, because decompression and added headers enlarge an accepted record.</remarks>
-    public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry) =>
-        (await AppendBatchAsync(topic, partition, [entry.ToRecord()])).Error;
-
-    /// <summary>Like <see cref="AppendAsync"/>, but validates the record as a producer's, because a user has written its value.</summary>
-    public async Task<BrokerError?> AppendEditedAsync(TopicMetadata topic, int partition, Entry entry)
+    public async Task<Result<AppendedBatch>> AppendAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries, LetterStamp? stamp)
     {
-        byte[] bytes = Encode([entry.ToRecord()]);
-        return (await SendAsync(topic, produce.Prepare(topic, partition % topic.Partitions.Length, bytes), records: 1)).Error;
+        await produce.WaitForCapacityAsync();
+        BatchRecord[] records = [.. entries.Select(DeadLetterFormat.ToRecord)];
+        ProducerStamp? producer = stamp is { } known ? new(known.Producer, known.Epoch, SequenceNumber.First) : null;
+        return await SendAsync(topic, produce.PrepareCopy(topic, partition, Encode(records, producer)), records.Length);
     }
+
+    /// <summary>Validates a record as a producer's, because a user has written its value.</summary>
+    public BrokerError? CheckEdited(TopicMetadata topic, int partition, Entry entry) =>
+        produce.Prepare(topic, partition, Encode([entry.ToRecord()])).Error;
 
     /// <summary>Like <see cref="AppendAsync"/>, for the first scheduled records that fit in one batch, and at least one.</summary>
     /// <remarks>Thread-safe.</remarks>
     public async Task<Attempt<AppendedBatch>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
     {
-        await WaitForCapacityAsync();
+        await produce.WaitForCapacityAsync();
         long free = Math.Min(BatchBytes, topic.Configuration.Extra.MessageBytesMax ?? BatchBytes) - RecordBatchWriter.OverheadBytes;
         BatchRecord[] records =
         [
@@ -84,13 +88,10 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
         return sent.Error is { } error ? Attempt<AppendedBatch>.Failed(error.Message) : new(sent.Value);
     }
 
-    private Task<Result<AppendedBatch>> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records) =>
-        SendAsync(topic, produce.PrepareCopy(topic, partition % topic.Partitions.Length, Encode(records)), records.Length);
-
-    private byte[] Encode(BatchRecord[] records)
+    private byte[] Encode(BatchRecord[] records, ProducerStamp? producer = null)
     {
         EntryTimestamp now = EntryTimestamp.From(time.GetUtcNow());
-        return RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }));
+        return RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }), producer);
     }
 
     private async Task<Result<AppendedBatch>> SendAsync(TopicMetadata topic, Result<PreparedBatch> batch, int records)

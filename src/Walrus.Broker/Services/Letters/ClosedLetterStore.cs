@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Cluster.Metadata;
@@ -33,6 +34,26 @@ internal sealed class ClosedLetterStore(SharedCursors cursors, QueueRouter group
 
     public async Task<BrokerError?> CloseAsync(LetterQueue queue, PartitionId partition, IEnumerable<OffsetRange> ranges) =>
         ErrorOf(await groups.FinishAsync(partition, queue.ClosingGroup, ranges, CancellationToken.None), queue);
+
+    /// <summary>Closes ranges, after the claimed letters in them have returned. Counts those that no other request has taken.</summary>
+    public async Task<Result<int>> RetryAsync(
+        LetterQueue queue, PartitionId partition, List<OffsetRange> ranges, ImmutableArray<FailedDelivery> claims)
+    {
+        if (claims.IsEmpty)
+        {
+            BrokerError? unsaved = await CloseAsync(queue, partition, ranges);
+            return unsaved is null ? 0 : unsaved;
+        }
+
+        QueueRpcRequest request = new(QueueVerb.Finish, new(partition.Topic, queue.ClosingGroup))
+        {
+            Partition = partition.Number,
+            Ranges = [.. ranges],
+            Failures = claims,
+        };
+        QueueRpcResponse response = await groups.CallAsync(request, CancellationToken.None);
+        return ErrorOf(response, queue) is { } error ? error : claims.Length - response.Late.Length;
+    }
 
     private static CursorName BrokerCursorOf(LetterQueue queue) => new($"retry-{LetterGroups.HashOf(queue.Source.Name, queue.Group)}");
 

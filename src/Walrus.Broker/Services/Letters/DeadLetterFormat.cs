@@ -18,6 +18,8 @@ internal static class DeadLetterFormat
     private const string Timestamp = "walrus.timestamp";
     private const string Checksum = "walrus.checksum";
     private const string Copied = "walrus.copied";
+    private const string ErrorType = "walrus.error.type";
+    private const string StackTrace = "walrus.error.stack";
     private const string OnlyGroupHeader = "walrus-only-group";
     private const string ExhaustedMessage = "the delivery limit was reached";
     private const int HeadersAdded = 9;
@@ -53,6 +55,7 @@ internal static class DeadLetterFormat
                 Header(Timestamp, record is null ? "" : Text(record.Timestamp.UnixMilliseconds)),
                 Header(Checksum, record is null ? "" : ChecksumOf(record)),
                 Header(Copied, copy is null ? "false" : "true"),
+                .. ErrorHeaders(failure.Error).Take(BatchLimits.EntryHeadersMax - HeadersAdded - (copy?.Headers.Count ?? 0)),
             ],
         };
     }
@@ -64,14 +67,11 @@ internal static class DeadLetterFormat
     /// </remarks>
     public static ParsedLetter? Parse(Entry record, TopicName topic, string group)
     {
-        int start = record.Headers.ToList()
-            .FindLastIndex(static header => header.Name is Prefix + "topic" or HostedPrefix + "topic" or OnlyGroupHeader);
-        if (start < 0 || record.Headers[start].Name == OnlyGroupHeader)
+        if (FindHeaders(record) is not var (start, prefix))
         {
             return null;
         }
 
-        string prefix = record.Headers[start].Name == Prefix + "topic" ? Prefix : HostedPrefix;
         if (Field("topic") != topic.Value || Field("group") != group)
         {
             return null;
@@ -95,6 +95,8 @@ internal static class DeadLetterFormat
         return new ParsedLetter(author, partition, hasPartition && hasOffset && offset < Offset.NumberMax ? new(offset) : null)
         {
             Reason = Field("message") ?? "",
+            ErrorType = Field(ErrorType),
+            StackTrace = Field(StackTrace),
             DeliveryCount = count,
             Copy = hasCopy ? record with { Headers = [.. original] } : null,
             IsOriginal = other => author == LetterAuthor.Broker
@@ -103,10 +105,16 @@ internal static class DeadLetterFormat
                 : other.Timestamp.UnixMilliseconds <= record.Timestamp.UnixMilliseconds + KafkaClockSkewMs,
         };
 
-        string? Field(string name) => record.Headers.Skip(start).LastOrDefault(header => header.Name == prefix + name).Value is { } text
-            ? Encoding.UTF8.GetString(text.Span)
-            : null;
+        string? Field(string name) => Find(record.Headers.Skip(start), prefix + name);
     }
+
+    /// <summary>Returns null if the record is not a dead letter.</summary>
+    public static (TopicName Topic, string Group)? QueueOf(Entry record) =>
+        FindHeaders(record) is var (start, prefix)
+        && TopicName.TryParse(Find(record.Headers.Skip(start), prefix + "topic"), out TopicName topic)
+        && CursorName.TryParse(Find(record.Headers.Skip(start), prefix + "group"), out CursorName group)
+            ? (topic, group.Value)
+            : null;
 
     /// <summary>Returns where a letter's record came from, or null if the letter belongs to another queue.</summary>
     public static (int Partition, Offset Offset)? SourceOf(Entry letter, TopicName topic, string group) =>
@@ -131,8 +139,24 @@ internal static class DeadLetterFormat
     public static Entry Revive(Entry record, string group) => record with
     {
         Headers =
-            [.. Unrestricted(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(BatchLimits.EntryHeadersMax)],
+            [.. Unrestricted(record.Headers).Take(BatchLimits.EntryHeadersMax - 2), new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))],
     };
+
+    /// <summary>Returns where the last set of a letter's headers starts.</summary>
+    private static (int Start, string Prefix)? FindHeaders(Entry record)
+    {
+        int start = record.Headers.ToList()
+            .FindLastIndex(static header => header.Name is Prefix + "topic" or HostedPrefix + "topic" or OnlyGroupHeader);
+        if (start < 0 || record.Headers[start].Name == OnlyGroupHeader)
+        {
+            return null;
+        }
+
+        return (start, record.Headers[start].Name == Prefix + "topic" ? Prefix : HostedPrefix);
+    }
+
+    private static IEnumerable<EntryHeader> ErrorHeaders(string? error) => (error?.Split('\n', 2) ?? []).Zip([ErrorType, StackTrace])
+        .Select(static part => Header(part.Second, part.First));
 
     private static bool HasRoomForHeaders(Entry record) => record.Headers.Count <= BatchLimits.EntryHeadersMax - HeadersAdded
         && RecordBatchWriter.RecordBytesMax(record.ToRecord()) <= BatchLimits.BytesMax - BytesAddedMax;
@@ -147,6 +171,8 @@ internal static class DeadLetterFormat
 
     private static EntryHeader Header(string name, string value) => new(Prefix + name, Encoding.UTF8.GetBytes(value));
 
-    private static string? Find(Entry letter, string name) =>
-        letter.Headers.LastOrDefault(header => header.Name == Prefix + name).Value is { } text ? Encoding.UTF8.GetString(text.Span) : null;
+    private static string? Find(Entry letter, string name) => Find(letter.Headers, Prefix + name);
+
+    private static string? Find(IEnumerable<EntryHeader> headers, string name) =>
+        headers.LastOrDefault(header => header.Name == name).Value is { } text ? Encoding.UTF8.GetString(text.Span) : null;
 }

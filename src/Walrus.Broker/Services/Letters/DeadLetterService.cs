@@ -12,10 +12,13 @@ namespace Walrus.Broker.Services;
 /// <c>authorizeRead</c> with the dead-letter topic.
 /// </summary>
 internal sealed class DeadLetterService(
-    IClusterView view, OffsetResolver offsets, ClosedLetterStore store, Func<RecordMover> newMover, TimeProvider time)
+    IClusterView view, OffsetResolver offsets, CommittedEnds ends, ClosedLetterStore store, Func<RecordMover> newMover, TimeProvider time)
 {
     /// <summary>Must read the newest configs.</summary>
     public required Func<string, ValueTask<Result<QueueSettings>>> FindSettings { get; init; }
+
+    /// <summary>Returns an error unless the topic has this queue.</summary>
+    public required Func<TopicName, CursorName, ValueTask<BrokerError?>> CheckQueue { get; init; }
 
     public async ValueTask<Result<DeadLetterListDocument>> ListAsync(
         TopicName topic, ListDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
@@ -26,10 +29,15 @@ internal sealed class DeadLetterService(
         }
 
         LetterSelection selection = new(request.Filter);
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
+        Result<LetterScan?> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
+        }
+
+        if (scan.Value is null)
+        {
+            return new DeadLetterListDocument(LetterTopics.DefaultOf(request.Group).Value, Total: 0, [], [], Ends: []);
         }
 
         LetterListing listing = new(request.Limit, hasWholeValue: selection.IsOneLetter);
@@ -50,10 +58,15 @@ internal sealed class DeadLetterService(
     public async ValueTask<Result<DeadLetterDiscardDocument>> DiscardAsync(
         TopicName topic, DiscardDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
     {
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, from: null, new(request.Filter), request.Until, authorizeRead);
+        Result<LetterScan?> scan = await BeginAsync(topic, request.Group, from: null, new(request.Filter), request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
+        }
+
+        if (scan.Value is null)
+        {
+            return new DeadLetterDiscardDocument(0);
         }
 
         long discarded = 0;
@@ -80,42 +93,41 @@ internal sealed class DeadLetterService(
         TopicName topic, RetryDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
     {
         LetterSelection selection = new(request.Filter);
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
+        Result<LetterScan?> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
         }
 
-        if (CheckRetry(scan.Value.Queue, request, selection) is { } invalid)
+        if (scan.Value is null)
+        {
+            return new DeadLetterRetryDocument(0, 0);
+        }
+
+        LetterQueue queue = scan.Value.Queue;
+        if (CheckRetry(queue, request, selection) is { } invalid)
         {
             return invalid;
         }
 
-        LetterQueue queue = scan.Value.Queue;
-        Result<(TopicMetadata Topic, long[] Ends)> source = await FindEndsAsync(topic);
-        if (source.Error is not null)
-        {
-            return source.Error;
-        }
-
-        LetterRepublisher republisher = new(queue, source.Value.Ends, request.Value, store, newMover());
-        BrokerError? error = await scan.Value.RunAsync(republisher.RepublishAsync, time);
+        LetterRetry retry = new(scan.Value, request, store, newMover(), ends);
+        BrokerError? error = await scan.Value.RunAsync(retry.RetryAsync, time);
         string edited = request.Value is null ? "" : " with an edited value";
         AuditScope.Current?.Record(
-            $"republished {republisher.Republished} dead letters of group {request.Group} to {topic}{edited}{Describe(request.Filter)}",
+            $"republished {retry.Republished} dead letters of group {request.Group} to {topic}{edited}{Describe(request.Filter)}",
             error is null);
-        if (error is not null && republisher.Missing > 0)
+        if (error is not null && retry.Missing > 0)
         {
-            return BrokerError.OutcomeUnknown($"{error.Message}; {republisher.Missing} letters without a record were skipped");
+            return BrokerError.OutcomeUnknown($"{error.Message}; {retry.Missing} letters without a record were skipped");
         }
 
         if (error is not null)
         {
-            return Partial(error, republisher.Republished);
+            return Partial(error, retry.Republished);
         }
 
-        DeadLetterRetryDocument result = new(republisher.Republished, republisher.Missing, scan.Value.Continuation);
-        if (result.Until is not null || !selection.IsAll || request.From is not null)
+        DeadLetterRetryDocument result = new(retry.Republished, retry.Missing, scan.Value.Continuation);
+        if (result.Until is not null || !selection.IsAll || request is not { From: null, Limit: null })
         {
             return result;
         }
@@ -132,18 +144,32 @@ internal sealed class DeadLetterService(
     {
         { Letters: { } letters } => $": {string.Join(' ', letters.Take(20).Select(static id => $"{id.Partition}:{id.Offset}"))}",
         { Key: not null } => ", selected by key",
+        { Headers: not null } => ", selected by header",
         { Reason: not null } or { Pattern: not null } => ", selected by reason",
         { FromTime: not null } or { ToTime: not null } => ", selected by time",
         _ => "",
     };
 
-    private static BrokerError? CheckRetry(LetterQueue queue, RetryDeadLettersRequest request, LetterSelection selection)
+    private BrokerError? CheckRetry(LetterQueue queue, RetryDeadLettersRequest request, LetterSelection selection)
     {
-        if (queue.Source.Configuration.Extra.IsCompacted)
+        if (view.State.Level < FormatLevel.Six)
         {
-            return BrokerError.Invalid(
-                $"invalid request: topic {queue.Source.Name} is compacted, so republished records would replace newer values of their "
-                    + $"keys; process the letters in {queue.Letters.Name} with a consumer");
+            return BrokerError.Invalid("invalid request: a retry needs format level 6; run `walrus-cli cluster level 6` first");
+        }
+
+        if (queue.Source.IsMirror)
+        {
+            return BrokerError.Invalid(MirrorTexts.ReadOnly(queue.Source.Name));
+        }
+
+        if (LetterRepublisher.FindProblem(queue.Source) is { } problem)
+        {
+            return BrokerError.Invalid($"invalid request: {problem}; process the letters in {queue.Letters.Name} with a consumer");
+        }
+
+        if (request.Limit < 1)
+        {
+            return BrokerError.Invalid("invalid request: the limit must be at least 1");
         }
 
         if (request.Value is { } value && (!selection.IsOneLetter || value.Length > LetterListing.ValueBytesMax))
@@ -154,7 +180,8 @@ internal sealed class DeadLetterService(
         return null;
     }
 
-    private async Task<Result<LetterScan>> BeginAsync(
+    /// <summary>The value is null for a queue that has never had a letter.</summary>
+    private async Task<Result<LetterScan?>> BeginAsync(
         TopicName topic,
         string group,
         string? from,
@@ -167,18 +194,18 @@ internal sealed class DeadLetterService(
             return BrokerError.Invalid($"invalid request: {problem}");
         }
 
-        Result<TopicName> name = await FindLetterTopicAsync(topic, group, from);
-        if (name.Error is not null)
+        Result<TopicName?> found = await FindLetterTopicAsync(topic, group, from);
+        if (found is not { Error: null, Value: { } name })
         {
-            return name.Error;
+            return found.Map(static _ => default(LetterScan));
         }
 
-        if (authorizeRead(name.Value) is { } denied)
+        if (authorizeRead(name) is { } denied)
         {
             return denied;
         }
 
-        Result<(TopicMetadata Topic, long[] Ends)> letters = await FindEndsAsync(name.Value);
+        Result<(TopicMetadata Topic, long[] Ends)> letters = await FindEndsAsync(name);
         if (letters.Error is not null)
         {
             return letters.Error;
@@ -197,7 +224,7 @@ internal sealed class DeadLetterService(
         return new LetterScan(new LetterQueue(source, group, letters.Value.Topic), letters.Value.Ends, until, selection, store, newMover());
     }
 
-    private async Task<Result<TopicName>> FindLetterTopicAsync(TopicName topic, string group, string? from)
+    private async Task<Result<TopicName?>> FindLetterTopicAsync(TopicName topic, string group, string? from)
     {
         if (from is not null)
         {
@@ -210,13 +237,18 @@ internal sealed class DeadLetterService(
             return settings.Error;
         }
 
-        if ((settings.Value.DeadLetterTopic ?? HostedLetters.FindTopic(view.State, topic.Value, group)?.Name) is { } name)
+        if ((LetterTopics.Find(view.State, group) ?? HostedLetters.FindTopic(view.State, topic.Value, group)?.Name) is { } name)
         {
             return name;
         }
 
-        return BrokerError.Invalid(
-            $"invalid request: group {group} has no dead-letter topic; check the group's name, or set {QueueConfig.DeadLetterTopic.Name}");
+        if (!GroupAdminService.TryParseName(group, out CursorName queue))
+        {
+            return BrokerError.Invalid(GroupErrors.InvalidGroupName(group));
+        }
+
+        BrokerError? unknown = await CheckQueue(topic, queue);
+        return unknown is null ? default(TopicName?) : unknown;
     }
 
     private async Task<Result<(TopicMetadata Topic, long[] Ends)>> FindEndsAsync(TopicName topic)

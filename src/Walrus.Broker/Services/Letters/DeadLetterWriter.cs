@@ -11,7 +11,8 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Writes the dead letters of the queues that this node coordinates.</summary>
 internal sealed partial class DeadLetterWriter(
-    IClusterView view, TopicLookup topics, Func<RecordMover> newMover, DeadLetterCounts counts, TimeProvider time, ILogger log)
+    IClusterView view, LogServices services, Func<RecordMover> newMover, DeadLetterCounts counts, TimeProvider time, ILogger log)
+    : ILetterSink
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -21,59 +22,128 @@ internal sealed partial class DeadLetterWriter(
     /// <summary>Called after letters have been appended.</summary>
     public Action? Written { get; set; }
 
-    /// <inheritdoc cref="DeadLetterSink"/>
-    public async Task<IReadOnlyList<Offset>> WriteAsync(QueueKey key, PartitionNumber partition, ImmutableArray<FailedDelivery> failures)
+    public required LetterTopics Topics { get; init; }
+
+    public required LetterRepublisher Republisher { get; init; }
+
+    public async ValueTask<ProducerId?> AllocateProducerAsync()
     {
-        // With stale configs, records would be dropped although the group has a dead-letter topic.
-        bool isCurrent = await topics.TryCatchUpAsync();
-        ClusterMetadata state = view.State;
-        if (!isCurrent || state.FindTopic(key.Topic) is not { } source)
+        Result<ProducerId> allocated = await services.Produce.AllocateProducerIdAsync();
+        return allocated.Error is null ? allocated.Value : null;
+    }
+
+    public async Task<LetterBatch?> PrepareAsync(QueueKey group, PartitionNumber partition, ImmutableArray<FailedDelivery> records)
+    {
+        // With stale configs, records would be dropped although the group keeps them.
+        if (!await services.Lookup.TryCatchUpAsync() || view.State.FindTopic(group.Topic) is not { } source)
         {
-            return [];
+            return null;
         }
 
-        QueueSettings settings = state.Queues.Of(key.Name.Value);
-        if (settings.DeadLetterTopic is not { } target)
+        if (LetterGroups.Contains(group.Name))
         {
-            counts.Add(dropped: failures.Length);
+            return await Republisher.PrepareAsync(new PartitionId(group.Topic, partition), group.Name, records);
+        }
+
+        if (view.State.Queues.Of(group.Name.Value).DropsFailed)
+        {
+            counts.Add(dropped: records.Length);
             if (IsDue(ref _droppedLoggedAt))
             {
-                LogDropped(log, key.Name, failures.Length, source.Name, partition, failures[0].Offset);
+                LogDropped(log, group.Name, records.Length, source.Name, partition, records[0].Offset);
             }
 
-            return [.. failures.Select(static failure => failure.Offset)];
+            return new LettersToDrop([.. records.Select(static record => record.Offset)]);
         }
 
-        string? problem = target == source.Name ? "the group reads its own dead-letter topic: read it with another group"
-            : QueueConfigService.FindDeadLetterProblem(state, target);
-        (RecordMover mover, bool copies) = (newMover(), settings.IsOn(QueueConfig.CopiesRecords));
-        List<Task<BrokerError?>> appends = [];
-        foreach (FailedDelivery failure in failures.TakeWhile(_ => problem is null))
+        Result<TopicMetadata> target = await FindTargetAsync(source, group.Name.Value);
+        Result<List<Entry>> letters = target.Error ?? await ReadAsync(source, partition, group.Name, records);
+        if (letters.Error is { } error)
         {
-            await mover.WaitForCapacityAsync();
-            Result<Entry?> record = await mover.FindAsync(source.PartitionId(partition.Value), failure.Offset);
-            problem = record.Error?.Message;
-            if (problem is null)
+            ReportFailure(source, group.Name, records.Length, error);
+            return null;
+        }
+
+        return new LettersToWrite([.. records.Take(letters.Value.Count).Select(static record => record.Offset)], AppendAsync);
+
+        async Task<bool> AppendAsync(LetterStamp? stamp)
+        {
+            int number = partition.Value % target.Value.Partitions.Length;
+            if (await newMover().AppendAsync(target.Value, number, letters.Value, stamp) is { Error: { } unwritten })
             {
-                Entry letter = DeadLetterFormat.LetterOf(source.Name, partition.Value, key.Name, failure, record.Value, copies);
-                appends.Add(mover.AppendAsync(state.FindTopic(target)!, partition.Value, letter));
+                ReportFailure(source, group.Name, letters.Value.Count, unwritten);
+                return false;
             }
-        }
 
-        BrokerError?[] errors = await Task.WhenAll(appends);
-        Offset[] written = [.. failures.Zip(errors).Where(static one => one.Second is null).Select(static one => one.First.Offset)];
-        counts.Add(written.Length, failed: failures.Length - written.Length);
-        if (written.Length > 0)
-        {
+            counts.Add(letters.Value.Count);
             Written?.Invoke();
+            return true;
         }
+    }
 
-        if ((problem ?? errors.OfType<BrokerError>().FirstOrDefault()?.Message) is { } reason && IsDue(ref _failedLoggedAt))
+    /// <summary>Creates the default topic, also again after its deletion.</summary>
+    private async ValueTask<Result<TopicMetadata>> FindTargetAsync(TopicMetadata source, string group)
+    {
+        QueueSettings settings = view.State.Queues.Of(group);
+        TopicName name = LetterTopics.NameOf(settings, group);
+        if (name == source.Name)
         {
-            LogFailed(log, key.Name, source.Name, target, reason);
+            return BrokerError.Invalid("the group reads its own dead-letter topic: read it with another group");
         }
 
-        return written;
+        string? problem = QueueConfigService.FindDeadLetterProblem(view.State, name);
+        if (problem is not null && name != LetterTopics.DefaultOf(group))
+        {
+            return BrokerError.Invalid(problem);
+        }
+
+        if ((problem is not null || settings.DeadLetterTopic is null) && await Topics.UseDefaultAsync(group) is { } error)
+        {
+            return error;
+        }
+
+        // An operator may have named another topic meanwhile.
+        bool isCurrent = view.State.Queues.Of(group).DeadLetterTopic == name;
+        return isCurrent && view.State.FindTopic(name) is { } topic ? topic : BrokerError.Unavailable("the group's configs have changed");
+    }
+
+    /// <summary>Returns the letters of the first records.</summary>
+    private async Task<Result<List<Entry>>> ReadAsync(
+        TopicMetadata source, PartitionNumber partition, CursorName group, ImmutableArray<FailedDelivery> failures)
+    {
+        RecordMover mover = newMover();
+        bool copies = view.State.Queues.Of(group.Value).IsOn(QueueConfig.CopiesRecords);
+        List<Entry> letters = [];
+        long bytes = 0;
+        foreach (FailedDelivery failure in failures)
+        {
+            Result<Entry?> record = await mover.FindAsync(source.PartitionId(partition.Value), failure.Offset, group.Value);
+            if (record.Error is not null)
+            {
+                return record.Error;
+            }
+
+            // A batch is measured with its copies, so that it still fits if it is repeated after a change of the configs.
+            Entry whole = DeadLetterFormat.LetterOf(source.Name, partition.Value, group, failure, record.Value, copies: true);
+            bytes += RecordMover.SizeOf(whole);
+            if (bytes > RecordMover.BatchBytes && letters.Count > 0 && failure.Stamp is null)
+            {
+                break;
+            }
+
+            letters.Add(copies ? whole : DeadLetterFormat.LetterOf(source.Name, partition.Value, group, failure, record.Value, copies));
+        }
+
+        return letters;
+    }
+
+    private void ReportFailure(TopicMetadata source, CursorName group, int records, BrokerError error)
+    {
+        counts.Add(failed: records);
+        if (IsDue(ref _failedLoggedAt))
+        {
+            LogFailed(log, group, source.Name, LetterTopics.NameOf(view.State.Queues.Of(group.Value), group.Value), error.Message);
+        }
     }
 
     private bool IsDue(ref long loggedAt)
@@ -91,7 +161,7 @@ internal sealed partial class DeadLetterWriter(
         2311,
         LogLevel.Warning,
         "Group {Group} dropped {Count} failed records of {Topic}/{Partition}, the first at offset {Offset}. To keep such records, set "
-            + "errors.deadletterqueue.topic.name")]
+            + "walrus.share.failed.records=keep")]
     private static partial void LogDropped(
         ILogger logger, CursorName group, int count, TopicName topic, PartitionNumber partition, Offset offset);
 }

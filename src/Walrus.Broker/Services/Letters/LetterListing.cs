@@ -20,7 +20,7 @@ internal sealed class LetterListing(int lettersMax, bool hasWholeValue)
     public void Add(int partition, OpenLetter letter)
     {
         long time = letter.Record.Timestamp.UnixMilliseconds;
-        string pattern = LetterSelection.PatternOf(letter.Parsed);
+        string pattern = LetterReasons.PatternOf(letter.Parsed.Reason);
         if (_reasons.TryGetValue(pattern, out DeadLetterReason? known) || _reasons.Count < PatternsMax)
         {
             _reasons[pattern] = With(known, pattern, time);
@@ -70,7 +70,7 @@ internal sealed class LetterListing(int lettersMax, bool hasWholeValue)
         return new DeadLetterDocument(
             new DeadLetterId(partition, letter.Offset.Value),
             letter.Record.Timestamp.UnixMilliseconds,
-            LetterSelection.ReasonOf(parsed),
+            LetterReasons.Truncate(parsed.Reason),
             parsed.DeliveryCount,
             parsed.Partition,
             parsed.Offset?.Value)
@@ -79,6 +79,8 @@ internal sealed class LetterListing(int lettersMax, bool hasWholeValue)
             Key = Prefix(parsed.Copy?.Key, PreviewBytes),
             Value = Prefix(value, hasWholeValue ? ValueBytesMax : PreviewBytes),
             ValueBytes = value?.Length ?? 0,
+            ErrorType = parsed.ErrorType is { } type ? LetterReasons.Truncate(type, PreviewBytes) : null,
+            StackTrace = hasWholeValue && parsed.StackTrace is { } stack ? LetterReasons.Truncate(stack, GroupRequest.ErrorBytesMax) : null,
         };
     }
 }

@@ -12,7 +12,7 @@ internal sealed record LetterQueue(TopicMetadata Source, string Group, TopicMeta
 
     /// <summary>Returns null if the group has no dead-letter topic, or if that topic does not exist.</summary>
     public static LetterQueue? Find(ClusterMetadata state, TopicMetadata source, string group) =>
-        state.Queues.Of(group).DeadLetterTopic is { } name && state.FindTopic(name) is { } letters ? new(source, group, letters) : null;
+        LetterTopics.Find(state, group) is { } name && state.FindTopic(name) is { } letters ? new(source, group, letters) : null;
 
     /// <summary>Returns null for a record that is not a letter of this queue.</summary>
     public ParsedLetter? Parse(Entry record) => DeadLetterFormat.Parse(record, Source.Name, Group);

@@ -1,106 +1,140 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
+using Walrus.Cluster.Metadata;
+using Walrus.Cluster.Queues;
+using Walrus.Cluster.Schedules;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Appends the records of dead letters to their topic for one request, and then closes those letters. Not thread-safe.</summary>
-/// <param name="queue">The queue.</param>
-/// <param name="sourceEnds">The high watermark of each partition of the queue's topic.</param>
-/// <param name="editedValue">Replaces the value, or is null.</param>
-/// <param name="store">Closes the letters.</param>
-/// <param name="mover">Reads and appends the records.</param>
-internal sealed class LetterRepublisher(
-    LetterQueue queue, long[] sourceEnds, ReadOnlyMemory<byte>? editedValue, ClosedLetterStore store, RecordMover mover)
+/// <summary>Returns the jobs of claimed letters to their topic, as <see cref="HiddenRecords"/> of their queue.</summary>
+internal sealed partial class LetterRepublisher(IClusterView view, Func<RecordMover> newMover, CommittedEnds ends, ILogger log)
 {
-    public long Republished { get; private set; }
-
-    public long Missing { get; private set; }
-
-    public async Task<BrokerError?> RepublishAsync(LetterPage page)
+    /// <summary>Returns why a topic cannot take a retried job, or null.</summary>
+    public static string? FindProblem(TopicMetadata topic) => topic switch
     {
-        List<(Offset Letter, Task<BrokerError?> Outcome)> appends = [];
-        foreach (OpenLetter letter in page.Selected)
+        { Configuration.Extra.IsCompacted: true } => $"topic {topic.Name} is compacted, so a newer value of its key would remove a job",
+        { IsSchedule: true } => $"topic {topic.Name} is a schedule topic",
+        _ => null,
+    };
+
+    /// <inheritdoc cref="ILetterSink.PrepareAsync"/>
+    public async Task<LetterBatch?> PrepareAsync(PartitionId letters, CursorName group, ImmutableArray<FailedDelivery> claims)
+    {
+        RecordMover reader = newMover();
+        Jobs? jobs = null;
+        foreach (FailedDelivery claim in claims)
         {
-            await mover.WaitForCapacityAsync();
-            Result<Entry?> found = await FindRecordAsync(letter);
-            if (found.Error is not null)
+            Result<Entry?> letter = await reader.FindAsync(letters, claim.Offset, group: null);
+            Result<Job?> job = letter.Map(static _ => default(Job));
+            if (letter is { Error: null, Value: { } record } && (jobs?.Queue ?? FindQueue(letters.Topic, group, record)) is { } queue)
             {
-                appends.Add((letter.Offset, Task.FromResult<BrokerError?>(found.Error)));
+                jobs ??= new Jobs(queue, newMover(), ends);
+                job = await jobs.FindAsync(record, claim);
+            }
+
+            if (job.Error is { Code: not BrokerErrorCode.Invalid } error)
+            {
+                LogFailed(view.State.NameOf(letters), error.Message);
+                return null;
+            }
+
+            if (job.Error is not null || job.Value is null)
+            {
+                return new LettersToReopen([claim.Offset]);
+            }
+
+            if (!jobs!.TryAdd(job.Value, mustFit: claim.Stamp is not null))
+            {
                 break;
             }
-
-            if (found.Value is null && editedValue is null)
-            {
-                Missing++;
-                continue;
-            }
-
-            appends.Add((letter.Offset, AppendAsync(letter.Parsed, found.Value)));
         }
 
-        HashSet<Offset> stored = [];
-        BrokerError? firstFailure = null;
-        foreach ((Offset letter, Task<BrokerError?> outcome) in appends)
-        {
-            if (await outcome is { } error)
-            {
-                firstFailure ??= error;
-            }
-            else
-            {
-                stored.Add(letter);
-            }
-        }
-
-        Republished += stored.Count;
-        List<OffsetRange> ranges = page.Closed.Close(page.Scanned, page.Open.Select(static letter => letter.Offset), stored);
-        BrokerError? unsaved = await store.CloseAsync(queue, page.Partition, ranges);
-        return firstFailure ?? unsaved;
+        return new LettersToWrite([.. jobs!.All.Select(static job => job.Letter)], stamp => AppendAsync(letters, jobs, stamp));
     }
 
-    private Task<BrokerError?> AppendAsync(ParsedLetter letter, Entry? record)
+    /// <summary>Returns null unless the letter's topic can take it, and its queue is the one that the group belongs to.</summary>
+    private LetterQueue? FindQueue(TopicId letters, CursorName group, Entry letter)
     {
-        if (editedValue is not { } value)
+        ClusterMetadata state = view.State;
+        if (DeadLetterFormat.QueueOf(letter) is not var (name, queue)
+            || state.FindTopic(name) is not { } source
+            || state.FindTopic(letters) is not { } topic
+            || FindProblem(source) is not null)
         {
-            return mover.AppendAsync(queue.Source, letter.Partition, DeadLetterFormat.Revive(record!, queue.Group));
+            return null;
         }
 
-        Entry edited = (record ?? new Entry(default, default, value)) with { Value = value, IsTombstone = false };
-        return mover.AppendEditedAsync(queue.Source, letter.Partition, DeadLetterFormat.Revive(edited, queue.Group));
+        return LetterGroups.Of(name, queue) == group ? new LetterQueue(source, queue, topic) : null;
     }
 
-    /// <summary>The value is null if the record no longer exists, or cannot be identified.</summary>
-    private async ValueTask<Result<Entry?>> FindRecordAsync(OpenLetter open)
+    /// <summary>Each partition gets one batch with the stamp.</summary>
+    private async Task<bool> AppendAsync(PartitionId letters, Jobs jobs, LetterStamp? stamp)
     {
-        // The original of Kafka's copy is preferred, because it has the headers.
-        ParsedLetter letter = open.Parsed;
-        if (letter.Offset is not { } offset || letter is { Copy: not null, Author: not LetterAuthor.Kafka })
+        RecordMover mover = newMover();
+        Result<AppendedBatch>[] results = await Task.WhenAll(jobs.All.GroupBy(static job => job.Partition, static job => job.Record)
+            .Select(batch => mover.AppendAsync(jobs.Queue.Source, batch.Key, batch, stamp)));
+        if (results.Select(static result => result.Error).OfType<BrokerError>().FirstOrDefault() is { } error)
         {
-            return letter.Copy;
+            LogFailed(view.State.NameOf(letters), error.Message);
+            return false;
         }
 
-        // Kafka's letter has no checksum, and only a Walrus mirror keeps offsets. After MirrorMaker, another job has that offset.
-        bool hasOnlyOffset = letter is { Author: LetterAuthor.Kafka, Copy: null };
-        if (hasOnlyOffset && queue.Source.Configuration.Extra.Mirror is null)
+        return true;
+    }
+
+    [LoggerMessage(2318, LogLevel.Warning, "Dead letters of {Partition} cannot return to their queue yet, and are retried: {Reason}")]
+    private partial void LogFailed(string partition, string reason);
+
+    private sealed record Job(Offset Letter, int Partition, Entry Record);
+
+    /// <summary>The jobs of one batch of letters.</summary>
+    private sealed class Jobs(LetterQueue queue, RecordMover mover, CommittedEnds ends)
+    {
+        private readonly LetterRecords _records = new(queue, mover, ends);
+        private long _bytes;
+
+        public LetterQueue Queue => queue;
+
+        public List<Job> All { get; } = [];
+
+        public bool TryAdd(Job job, bool mustFit)
         {
-            return default(Entry);
+            _bytes += RecordMover.SizeOf(job.Record);
+            if (_bytes > RecordMover.BatchBytes && All.Count > 0 && !mustFit)
+            {
+                return false;
+            }
+
+            All.Add(job);
+            return true;
         }
 
-        if (letter.Partition < sourceEnds.Length && offset.Value < sourceEnds[letter.Partition])
+        /// <summary>The value is null if the job no longer exists.</summary>
+        public async ValueTask<Result<Job?>> FindAsync(Entry letter, FailedDelivery claim)
         {
-            Result<Entry?> found = await mover.FindAsync(queue.Source.PartitionId(letter.Partition), offset);
-            return found.Map(record => record is not null && letter.IsOriginal(record) ? record : letter.Copy);
+            if (queue.Parse(letter) is not { } parsed)
+            {
+                return default(Job);
+            }
+
+            ValueTask<Result<Entry?>> search = RetryClaims.IsEdited(claim) ? FindEditAsync(claim) : _records.FindAsync(new(letter, parsed));
+            Result<Entry?> found = await search;
+            return found.Map(record => record is null ? null : new Job(letter.Offset, _records.PartitionOf(parsed), Hide(record)));
         }
 
-        // A mirror can copy a letter before its record.
-        if (hasOnlyOffset && editedValue is null)
-        {
-            return BrokerError.Invalid(
-                $"invalid request: the dead letter at offset {open.Offset} has no copy, and {queue.Source.Name}/{letter.Partition} has no "
-                    + $"offset {offset} yet; finish mirroring the topic, or discard the letter");
-        }
+        private Entry Hide(Entry record) => HiddenRecords.Hide(DeadLetterFormat.Revive(record, queue.Group), queue.Group);
 
-        return letter.Copy;
+        private async ValueTask<Result<Entry?>> FindEditAsync(FailedDelivery claim)
+        {
+            if (RetryClaims.FindEdit(claim) is not var (partition, offset) || partition >= queue.Source.Partitions.Length)
+            {
+                return default(Entry);
+            }
+
+            return await mover.FindAsync(queue.Source.PartitionId(partition), offset, queue.ClosingGroup.Value);
+        }
     }
 }

@@ -62,6 +62,9 @@ internal sealed class LetterScan
     /// <summary>What the next request must send, or null if the scan has finished.</summary>
     public long[]? Continuation => _next.SequenceEqual(Ends) ? null : [.. Ends, -1, .. _next];
 
+    /// <summary>Skips the remaining letters.</summary>
+    public void Stop() => Ends.CopyTo(_next, 0);
+
     /// <summary>Passes each page to <paramref name="visit"/>, until the first error or the end of this step.</summary>
     public async Task<BrokerError?> RunAsync(Func<LetterPage, Task<BrokerError?>> visit, TimeProvider time)
     {

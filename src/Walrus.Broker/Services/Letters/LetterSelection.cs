@@ -1,15 +1,14 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Walrus.Protocol;
+using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
 /// <summary>Applies a <see cref="DeadLetterFilter"/>. No I/O.</summary>
-internal sealed partial class LetterSelection(DeadLetterFilter? filter)
+internal sealed class LetterSelection(DeadLetterFilter? filter)
 {
     private const int LettersMax = 1_000;
-    private const int ReasonCharsMax = 1_000;
-    private const int PatternCharsMax = 200;
+    private const int HeadersMax = 16;
 
     private readonly SortedSet<(int Partition, long Offset)>? _named =
         filter?.Letters is { } letters ? new(letters.Select(static id => (id.Partition, id.Offset))) : null;
@@ -24,20 +23,11 @@ internal sealed partial class LetterSelection(DeadLetterFilter? filter)
     public string? Problem => filter switch
     {
         { Letters.Count: 0 or > LettersMax } => $"name 1 to {LettersMax} letters",
+        { Headers.Count: 0 or > HeadersMax } => $"name 1 to {HeadersMax} headers",
         { Reason: { } reason } when string.IsNullOrWhiteSpace(reason) => "the reason is empty: give a text, or omit it",
         _ when filter?.FromTime >= filter?.ToTime => "the end of the time range must be after its start",
         _ => null,
     };
-
-    /// <summary>Anyone who may write to the dead-letter topic chooses the length of a reason.</summary>
-    public static string ReasonOf(ParsedLetter letter) => Truncate(letter.Reason, ReasonCharsMax);
-
-    /// <summary>Replaces numbers and IDs, so that the letters of one cause form one group.</summary>
-    public static string PatternOf(ParsedLetter letter)
-    {
-        string pattern = Word().Replace(ReasonOf(letter), static word => word.ValueSpan.ContainsAnyInRange('0', '9') ? "#" : word.Value);
-        return Truncate(Gap().Replace(pattern, " "), PatternCharsMax).Trim(); // An operator must be able to type it.
-    }
 
     /// <summary>Returns the first offset at or after <paramref name="at"/> that can match, or null.</summary>
     public Offset? SkipFrom(int partition, Offset at)
@@ -69,22 +59,22 @@ internal sealed partial class LetterSelection(DeadLetterFilter? filter)
             return false;
         }
 
-        if (filter.Pattern is not null && PatternOf(letter.Parsed) != filter.Pattern)
+        if (filter.Headers?.All(header => HasHeader(letter.Parsed.Copy, header)) == false)
+        {
+            return false;
+        }
+
+        if (filter.Pattern is not null && LetterReasons.PatternOf(letter.Parsed.Reason) != filter.Pattern)
         {
             return false;
         }
 
         return filter.Reason is not { } text
             || letter.Parsed.Reason.Contains(text, StringComparison.OrdinalIgnoreCase)
-            || PatternOf(letter.Parsed).Contains(text, StringComparison.OrdinalIgnoreCase);
+            || LetterReasons.PatternOf(letter.Parsed.Reason).Contains(text, StringComparison.OrdinalIgnoreCase);
     }
 
-    private static string Truncate(string text, int charsMax) =>
-        text.Length <= charsMax ? text : text[..(char.IsHighSurrogate(text[charsMax - 1]) ? charsMax - 1 : charsMax)];
-
-    [GeneratedRegex(@"[\w-]+", RegexOptions.None, matchTimeoutMilliseconds: -1)]
-    private static partial Regex Word();
-
-    [GeneratedRegex(@"[\s\p{Cc}\u202D\u202E]+", RegexOptions.None, matchTimeoutMilliseconds: -1)]
-    private static partial Regex Gap();
+    private static bool HasHeader(Entry? record, KeyValuePair<string, string> wanted) =>
+        record?.Headers.LastOrDefault(header => header.Name == wanted.Key).Value is { } value
+        && Encoding.UTF8.GetString(value.Span) == wanted.Value;
 }

@@ -23,6 +23,7 @@ internal sealed class OpenLetterCounter(
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(PartitionId Partition, CursorName Queue), KnownLetters> _known = [];
+    private readonly LetterIndex _index = new();
     private long _runs;
 
     /// <summary>Called with the number of open letters that this node has counted, and that are now below the log start offset.</summary>
@@ -95,7 +96,7 @@ internal sealed class OpenLetterCounter(
 
         Offset from = closed.Value.SkipFrom(metadata.Start);
         known = (known?.From(from) ?? KnownLetters.At(from)) with { Newest = metadata.Last.Number };
-        Result<KnownLetters> extended = await ExtendAsync(queue, partition, known, end, began);
+        Result<KnownLetters> extended = await ExtendAsync(queue, partition, metadata, known, end, began);
         if (extended.Error is not null)
         {
             return extended.Error;
@@ -154,13 +155,19 @@ internal sealed class OpenLetterCounter(
     }
 
     private async Task<Result<KnownLetters>> ExtendAsync(
-        LetterQueue queue, PartitionId partition, KnownLetters known, Offset end, long began)
+        LetterQueue queue, PartitionId partition, PartitionMetadata metadata, KnownLetters known, Offset end, long began)
     {
         RecordMover reader = newMover();
         ImmutableArray<LetterRun>.Builder runs = known.Runs.ToBuilder();
         Offset at = known.Scanned.To;
         while (at < end && runs.Count < RunsMax && time.GetElapsedTime(began) < LetterScan.StepTime)
         {
+            if (_index.Copy(queue, partition, metadata, at, runs) is { } indexed)
+            {
+                at = indexed;
+                continue;
+            }
+
             PartitionRead read = await reader.ReadAsync(partition, at);
             if (read.Status == PartitionReadStatus.Unavailable)
             {
@@ -172,27 +179,10 @@ internal sealed class OpenLetterCounter(
                 break; // An open transaction hides the rest.
             }
 
-            foreach (Entry record in read.Entries)
-            {
-                Add(runs, record.Offset, queue.Parse(record)?.Author);
-            }
-
-            at = next;
+            _index.Add(partition, metadata, new OffsetRange(at, next), read.Entries);
         }
 
         return known with { Scanned = known.Scanned with { To = at }, Runs = runs.DrainToImmutable() };
-
-        static void Add(ImmutableArray<LetterRun>.Builder runs, Offset letter, LetterAuthor? author)
-        {
-            if (runs is [.., var last] && last.Offsets.To == letter && last.Author == author)
-            {
-                runs[^1] = last with { Offsets = last.Offsets with { To = letter.Next } };
-            }
-            else if (author is { } known)
-            {
-                runs.Add(new LetterRun(new OffsetRange(letter, letter.Next), known));
-            }
-        }
     }
 
     /// <summary>Returns null if nothing is known, or if the partition has lost the records that were read.</summary>
@@ -224,8 +214,6 @@ internal sealed class OpenLetterCounter(
             _runs += known.Runs.Length + RunsPerEntry;
         }
     }
-
-    private readonly record struct LetterRun(OffsetRange Offsets, LetterAuthor Author);
 
     /// <summary>All of a queue's letters within <paramref name="Scanned"/>, open or closed.</summary>
     private sealed record KnownLetters(OffsetRange Scanned, ImmutableArray<LetterRun> Runs, SegmentNumber Newest = default)

@@ -18,6 +18,10 @@ internal sealed record ParsedLetter(LetterAuthor Author, int Partition, Offset? 
 {
     public required string Reason { get; init; }
 
+    public string? ErrorType { get; init; }
+
+    public string? StackTrace { get; init; }
+
     public required int DeliveryCount { get; init; }
 
     /// <summary>The record, if the letter contains it.</summary>

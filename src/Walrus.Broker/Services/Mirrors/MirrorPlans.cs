@@ -36,11 +36,43 @@ internal static class MirrorPlans
             findProblem(before, after) is { } problem ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) : Change(topic, after));
     }
 
-    public static Result<MetadataCommand?> Promote(ClusterMetadata state, MirrorPromotionRequest request) =>
-        state.FindTopic(new TopicName(request.Topic)) is { Configuration.Extra.Mirror: { } mirror } topic && topic.Id.Value == request.Id
-            ? With(topic.Configuration, mirror with { PromotedEnd = mirror.PromotedEnd ?? request.End, FollowsStart = false })
-                .Then(after => Change(topic, after))
-            : NotAMirror(request.Topic);
+    /// <summary>A source does not tell when a topic has gained partitions, so a promotion counts as that.</summary>
+    public static Result<MetadataCommand?> Promote(ClusterMetadata state, MirrorPromotionRequest request, DateTimeOffset now)
+    {
+        if (state.FindTopic(new TopicName(request.Topic)) is not { Configuration.Extra.Mirror: { } mirror } topic
+            || topic.Id.Value != request.Id)
+        {
+            return NotAMirror(request.Topic);
+        }
+
+        TopicConfiguration configuration = topic.Configuration;
+        TopicGrowth growth = new(now.ToUnixTimeMilliseconds(), []);
+        if (topic is { IsMirror: true, Partitions.Length: > 1 }
+            && configuration.Extra.With(ExtraTopicSettings.PartitionsAdded, growth.ToString()) is { } extra)
+        {
+            configuration = configuration with { Extra = extra };
+        }
+
+        MirrorState promoted = new(mirror.Source, mirror.CaughtUpMs, mirror.PromotedEnd ?? request.End);
+        return With(configuration, promoted).Then(after => Change(topic, after));
+    }
+
+    /// <summary>Keeps a running mirror from writing offsets. A seal is renewed after half of its time.</summary>
+    public static Result<MetadataCommand?> Seal(ClusterMetadata state, MirrorOffsetsRequest request, DateTimeOffset now)
+    {
+        if (state.FindTopic(new TopicId(request.Id)) is not { IsMirror: true, Configuration.Extra.Mirror: { } mirror } topic)
+        {
+            return NotAMirror(request.Topic);
+        }
+
+        if (!topic.FollowsSourceAt(now + (MirrorState.SealTime / 2)))
+        {
+            return default(MetadataCommand);
+        }
+
+        MirrorState sealedState = mirror with { SealedUntilMs = (now + MirrorState.SealTime).ToUnixTimeMilliseconds() };
+        return With(topic.Configuration, sealedState).Then(after => Change(topic, after));
+    }
 
     public static string[] FindIgnored(MirrorSyncRequest request) =>
         [.. request.Configs.Where(static one => Normalize(one) is null && PartitionerOf(one) is null).Select(static one => one.Key)];
@@ -71,6 +103,7 @@ internal static class MirrorPlans
         MirrorState mirror = new(request.Source, Math.Max(before.Extra.Mirror?.CaughtUpMs ?? 0, request.CaughtUpMs))
         {
             FollowsStart = request.Trims is not null,
+            SealedUntilMs = before.Extra.Mirror?.SealedUntilMs,
         };
         return SettingsMapper.Apply(patch, before, defaults).Then(after => With(after, mirror));
     }

@@ -9,7 +9,7 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>The target's side of <c>walrus-cli mirror</c>, apart from the appends.</summary>
-internal sealed class MirrorService(IClusterView view, LogServices log, DataPlane data, MirroredGroups groups)
+internal sealed class MirrorService(IClusterView view, LogServices log, DataPlane data, MirroredGroups groups, TimeProvider time)
 {
     private const int TailReadBytes = 256 * 1024;
     private const int TailReadsAtOnce = 8;
@@ -30,7 +30,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             MirrorListRequest list => Encode(await ListAsync(list.Patterns), MirrorJson.Default.MirrorListDocument),
             MirrorSyncRequest sync => Encode(await SyncAsync(sync), MirrorJson.Default.MirrorSyncDocument),
             MirrorTailsRequest tails => Encode(await FindTailsAsync(tails), MirrorJson.Default.MirrorTailsDocument),
-            MirrorOffsetsRequest offsets => Encode(await RaiseAsync(offsets), MirrorJson.Default.MirrorOffsetsDocument),
+            MirrorOffsetsRequest offsets => Encode(await StoreAsync(offsets), MirrorJson.Default.MirrorOffsetsDocument),
             MirrorConfigsRequest configs => Encode(await groups.ConfigureAsync(configs), MirrorJson.Default.MirrorConfigsDocument),
             RetentionPreviewRequest preview => Encode(await PreviewAsync(preview), MirrorJson.Default.RetentionPreviewDocument),
             MirrorPromotionRequest promote => await PromoteAsync(promote),
@@ -48,7 +48,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
 
     private async Task<Result<MeasuredBytes>> PromoteAsync(MirrorPromotionRequest request)
     {
-        if (await _updater.UpdateAsync(state => MirrorPlans.Promote(state, request)) is { } error)
+        if (await _updater.UpdateAsync(state => MirrorPlans.Promote(state, request, time.GetUtcNow())) is { } error)
         {
             return error;
         }
@@ -214,7 +214,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
         return last;
     }
 
-    private async Task<Result<MirrorOffsetsDocument>> RaiseAsync(MirrorOffsetsRequest request)
+    private async Task<Result<MirrorOffsetsDocument>> StoreAsync(MirrorOffsetsRequest request)
     {
         Result<TopicMetadata> topic = FindMirror(request.Topic, request.Id, request.Offsets);
         if (topic.Error is not null)
@@ -222,7 +222,17 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             return topic.Error;
         }
 
-        return await groups.RaiseAsync(topic.Value, request);
+        if (!request.IsFinal && !topic.Value.FollowsSourceAt(time.GetUtcNow()))
+        {
+            return BrokerError.Invalid($"invalid request: {MirrorState.Sealed} of {request.Topic}");
+        }
+
+        if (request.IsFinal && await _updater.UpdateAsync(state => MirrorPlans.Seal(state, request, time.GetUtcNow())) is { } unsealed)
+        {
+            return unsealed;
+        }
+
+        return await groups.StoreAsync(topic.Value, request);
     }
 
     private async Task<Result<RetentionPreviewDocument>> PreviewAsync(RetentionPreviewRequest request)

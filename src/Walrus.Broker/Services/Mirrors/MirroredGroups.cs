@@ -11,12 +11,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Stores a mirror's offsets and group configs. It lowers no offset, and changes no group that is in use.</summary>
+/// <summary>Stores a mirror's offsets and group configs. It changes no group that is in use.</summary>
 internal sealed class MirroredGroups(
     IClusterView view, DataPlane data, KafkaGroupClient kafka, GroupRestorer restorer, ShareGroupService shares,
     ConsumerGroupService groups)
 {
-    public async Task<Result<MirrorOffsetsDocument>> RaiseAsync(TopicMetadata topic, MirrorOffsetsRequest request)
+    public async Task<Result<MirrorOffsetsDocument>> StoreAsync(TopicMetadata topic, MirrorOffsetsRequest request)
     {
         if (request.Kind == ReaderKind.ConsumerGroup)
         {
@@ -30,10 +30,10 @@ internal sealed class MirroredGroups(
 
         if (request.Kind == ReaderKind.Cursor)
         {
-            return await RaiseCursorAsync(topic, name, request);
+            return await PlaceCursorAsync(topic, name, request);
         }
 
-        return await RaiseQueueAsync(topic, name, request);
+        return await PlaceQueueAsync(topic, name, request);
     }
 
     public async Task<Result<MirrorConfigsDocument>> ConfigureAsync(MirrorConfigsRequest request)
@@ -112,7 +112,8 @@ internal sealed class MirroredGroups(
             return KafkaGroupClient.ErrorOf(request.Group, KafkaError.OffsetMetadataTooLarge);
         }
 
-        BrokerError? error = await kafka.CommitAsync(request.Group, [new(request.Topic, offsets)], RelayOrigin.MirrorClientId);
+        string origin = request.IsFinal ? RelayOrigin.RestoreClientId : RelayOrigin.MirrorClientId;
+        BrokerError? error = await kafka.CommitAsync(request.Group, [new(request.Topic, offsets)], origin);
         bool hasMembers = error == KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup);
         if (error is not null && !hasMembers)
         {
@@ -132,29 +133,21 @@ internal sealed class MirroredGroups(
         return new MirrorOffsetsDocument(stored, hasMembers);
     }
 
-    private async Task<Result<MirrorOffsetsDocument>> RaiseCursorAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
+    private async Task<Result<MirrorOffsetsDocument>> PlaceCursorAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
     {
-        Dictionary<int, long> stored = [];
         foreach ((int number, long offset) in request.Offsets)
         {
-            CursorRpcResponse before = await data.Cursors.PositionAsync(topic.PartitionId(number), name, CancellationToken.None);
-            stored[number] = Math.Max(offset, before.Position?.Value ?? 0);
-            CursorRpcResponse after = before;
-            if (before.Status == CursorStatus.Done && stored[number] == offset)
-            {
-                after = await data.Cursors.CommitAsync(topic.PartitionId(number), name, new Offset(offset), CancellationToken.None);
-            }
-
+            CursorRpcResponse after = await data.Cursors.CommitAsync(topic.PartitionId(number), name, new(offset), CancellationToken.None);
             if (after.Status != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(after.Status, topic.Name, after.Reason);
             }
         }
 
-        return new MirrorOffsetsDocument(stored, HasMembers: false);
+        return new MirrorOffsetsDocument(request.Offsets, HasMembers: false);
     }
 
-    private async Task<Result<MirrorOffsetsDocument>> RaiseQueueAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
+    private async Task<Result<MirrorOffsetsDocument>> PlaceQueueAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
     {
         QueueRpcResponse before = await data.Groups.DescribeAsync(topic.Id, name, CancellationToken.None);
         BrokerError? error = before.Status == CursorStatus.Empty ? null : GroupAdminService.ErrorOf(before, topic.Name);
@@ -175,15 +168,21 @@ internal sealed class MirroredGroups(
             return error;
         }
 
-        foreach ((int number, long offset) in request.Offsets.Where(offset => offset.Value >= stored.GetValueOrDefault(offset.Key)))
+        foreach ((int number, long offset) in request.Offsets)
         {
+            bool isThere = places.Any(place => place.Partition.Value == number && place.Position.Value == offset && place.DoneAbove == 0);
+            if (isThere && !request.IsFinal)
+            {
+                continue;
+            }
+
             OffsetDetails? details = request.Details?.GetValueOrDefault(number);
             SavedGroupDocument progress = new(request.Topic, request.Id, number, request.Group, offset, details?.Done ?? [])
             {
                 Failures = details?.Failures,
                 IsShareGroup = request.Kind == ReaderKind.ShareGroup,
             };
-            if (await restorer.ResumeAsync(topic.PartitionId(number), progress, request.OnlyAdvances) is { } resumeError)
+            if (await restorer.ResumeAsync(topic.PartitionId(number), progress, isMirrored: !request.IsFinal) is { } resumeError)
             {
                 return resumeError;
             }

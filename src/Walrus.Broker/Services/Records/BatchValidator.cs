@@ -53,6 +53,7 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
                 : long.MinValue),
             AllowsTransactional = alsoAllowed == BatchKind.Transactional,
             AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
+            RejectsHidden = true,
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
         rules = schedule is null ? rules : WithSchedule(rules, RulesOf(target, now), schedule);
@@ -139,6 +140,7 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",
         IntakeFault.EntryTooLarge => $"a compressed record is larger than the topic's {DecompressedMax}",
         IntakeFault.Headers => $"a record exceeds the limit of {BatchLimits.EntryHeadersMax} headers; move some of them into its value",
+        IntakeFault.Hidden => $"a record has the header {HiddenRecords.Header}, which only the broker may write; remove it",
         IntakeFault.Compression =>
             "the batch cannot be decompressed by every Kafka client; send valid data with independent LZ4 blocks, one gzip member, or a "
                 + "zstd window of at most 128 MiB",

@@ -110,6 +110,20 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         _committed.ReadAsync(partition, from, bytesMax, cancellationToken);
 
+    /// <summary>Like <see cref="ReadBatchesAsync(PartitionId, Offset, int, bool, Offset?, CancellationToken)"/>, without retries.</summary>
+    public async ValueTask<PartitionRead> ReadVisibleBatchesAsync(
+        PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken)
+    {
+        PartitionRead read = await ReadBatchesAsync(partition, from, bytesMax, areStored, stableBelow, cancellationToken);
+        if (HiddenRecords.RemoveForKafka(read.Batches.Span, from) is not { } visible)
+        {
+            return read;
+        }
+
+        read.Buffer?.Release();
+        return read with { Batches = visible, Buffer = null };
+    }
+
     /// <summary>
     /// Reads batches for a Kafka consumer. For a read_committed consumer, pass the high watermark as <paramref name="stableBelow"/>; the
     /// read then stops at the first open transaction. <paramref name="areStored"/> keeps batches in their producer's codec.
@@ -142,7 +156,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(
-        SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted)
+        SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted, bool readsRetries)
     {
         Result<Location> found = await LocateAsync(at, isAbsolute: at.Segment.Value == 0);
         if (found.Error is { } missing)
@@ -156,7 +170,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
         }
 
         PartitionRead read = await (
-            !readsUncommitted ? _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, CancellationToken.None)
+            !readsUncommitted
+                ? _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, readsRetries, CancellationToken.None)
             : segment is null ? _reader.ReadBatchesAsync(partition, from, bytesMax, areStored: false, CancellationToken.None)
             : _reader.ReadSegmentBatchesAsync(new SegmentId(partition, segment.Number), from, bytesMax, CancellationToken.None));
         if (read.Status == PartitionReadStatus.AtEnd && read.Next > from && (skipsHidden || read.Next == segment?.SealedEnd))
@@ -210,7 +225,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     }
 
     private async ValueTask<bool> IsHiddenAsync(PartitionId partition, Offset from) =>
-        view.State.HasTransactions()
+        CommittedReader.MayHide(view.State)
             && (await ReadAsync(partition, from, bytesMax: 1, CancellationToken.None)).Status == PartitionReadStatus.AtEnd;
 
     private async ValueTask<Result<Location>> LocateAsync(SegmentPosition at, bool isAbsolute)

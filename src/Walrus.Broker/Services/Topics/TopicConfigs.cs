@@ -56,7 +56,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
                 SegmentBytesMax = null,
 
                 // A tool that replaces all configs does not know Walrus's own.
-                Extra = ScheduleConfigRules.Configs.Select(static config => config.Name).Append(MirrorState.SettingName)
+                Extra = ScheduleConfigRules.Configs.Select(static config => config.Name)
+                    .Concat([MirrorState.SettingName, ExtraTopicSettings.PartitionsAdded])
                     .Aggregate(ExtraTopicSettings.None.With(own.Extra.Partitioner)!, (all, name) => all.With(name, own.Extra.Find(name))!),
             }
             : own;

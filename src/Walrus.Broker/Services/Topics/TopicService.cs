@@ -247,7 +247,7 @@ internal sealed partial class TopicService(
             return BrokerError.Invalid(problem) with { KafkaCode = KafkaError.InvalidPartitions };
         }
 
-        if (await PlacePartitionsAsync(topic, count, requested) is { } error)
+        if ((await MarkGrowthAsync(topic) ?? await PlacePartitionsAsync(topic, count, requested)) is { } error)
         {
             return error;
         }
@@ -262,6 +262,34 @@ internal sealed partial class TopicService(
         }
 
         return null;
+    }
+
+    /// <summary>Tells the topic's ordered queues that its keys are about to move.</summary>
+    private async Task<BrokerError?> MarkGrowthAsync(TopicMetadata growing)
+    {
+        // A mirror's partitions lag by different amounts, so their ends do not separate older records from newer ones.
+        PartitionEnd?[] found = [];
+        if (!growing.IsMirror)
+        {
+            (_, found) = await topics.FindEndsAsync(growing, ends);
+        }
+
+        ImmutableArray<long> known = found.Contains(null) ? [] : [.. found.Select(static end => end!.Value.HighWatermark.Value)];
+        ConditionalUpdater updater = new(view, metadata, _ => topics.TryCatchUpAsync(), MetadataError.ConfigurationChanged);
+        return await updater.UpdateAsync(Mark);
+
+        Result<MetadataCommand?> Mark(ClusterMetadata state)
+        {
+            if (state.FindTopic(growing.Id) is not { Configuration: var before } topic)
+            {
+                return default(MetadataCommand); // Adding the partitions reports that.
+            }
+
+            long now = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), before.Extra.Growth?.TimeMs ?? 0);
+            return before.Extra.With(ExtraTopicSettings.PartitionsAdded, new TopicGrowth(now, known).ToString()) is { } extra
+                ? new ConfigureTopic(topic.Id, topic.ConfigurationVersion, before with { Extra = extra })
+                : SettingsTooLong;
+        }
     }
 
     private async ValueTask<BrokerError?> PlacePartitionsAsync(TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested)

@@ -19,7 +19,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     private readonly CursorKey _key = start.Key;
     private readonly CursorRequestQueue _turns = new(owner.Context.Time);
     private readonly ReadAhead _ahead = new(owner.ReadAhead);
-    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areBorrowed: false);
+    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, queue: null);
     private Offset _next = start.Position;
     private SegmentNumber _newest = start.Newest; // The partition's last segment when _next was reached.
 

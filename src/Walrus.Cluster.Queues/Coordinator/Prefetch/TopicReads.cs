@@ -7,7 +7,8 @@ namespace Walrus.Cluster.Queues;
 /// Reads a topic's partitions for a cursor or group, with a timeout so that a slow partition does not block the others. A timed-out read
 /// continues in the background, and the next call uses its result. A partition that responds late gets a longer timeout. Not thread-safe.
 /// </summary>
-internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areBorrowed)
+/// <remarks>The values of a <paramref name="queue"/> stay in pooled buffers. A cursor has no queue.</remarks>
+internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, CursorName? queue)
 {
     /// <summary>How long a consumer read waits for one partition before it tries the topic's other partitions.</summary>
     public static readonly TimeSpan PartitionReadPatience = TimeSpan.FromMilliseconds(200);
@@ -92,8 +93,8 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         try
         {
             PartitionId id = new(topic, partition);
-            return await (areBorrowed
-                ? owner.Context.Reader.LendAsync(id, at, bytesMax, cancellationToken)
+            return await (queue is { } group
+                ? owner.Context.Reader.LendToAsync(group.Value, id, at, bytesMax, cancellationToken)
                 : owner.Context.Reader.ReadAsync(id, at, bytesMax, cancellationToken));
         }
         catch (StorageException e)

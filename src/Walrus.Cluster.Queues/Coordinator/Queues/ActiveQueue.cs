@@ -9,10 +9,7 @@ namespace Walrus.Cluster.Queues;
 /// </summary>
 internal sealed class ActiveQueue
 {
-    /// <summary>
-    /// Idle time after which a coordinator unloads a consumer group that has no records in flight. The group's counts of delivery attempts
-    /// are then lost.
-    /// </summary>
+    /// <summary>Idle time after which a coordinator unloads a consumer group that has no unfinished deliveries.</summary>
     public static readonly TimeSpan GroupIdleMax = TimeSpan.FromMinutes(10);
 
     /// <summary>
@@ -38,7 +35,7 @@ internal sealed class ActiveQueue
         _queue = new QueueContext(owner, key);
         _deliveries = deliveries;
         _touchedAt = _queue.Now;
-        _caches = new QueueCaches(owner, key.Topic);
+        _caches = new QueueCaches(owner, key);
         _signal = new QueueSignal(_queue, _caches.Idle);
         _writer = new QueueWriter(owner, key);
         _ledger = new QueueLedger(_queue, deliveries, _writer, _caches, _signal);

@@ -1,15 +1,23 @@
 using System.Collections.Immutable;
+using Walrus.Cluster.Metadata;
 
 namespace Walrus.Cluster.Queues;
 
 /// <summary>
-/// Writes the dead letters of a queue's records that were rejected or have failed their last attempt. At most one loop runs. It
-/// acknowledges a record only after its dead letter is stored, so a crash can duplicate the letter, but not lose it.
+/// Passes the records that a group has given up to the <see cref="ILetterSink"/>, each exactly once. It stores a batch's stamp, appends the
+/// batch, and then acknowledges its records. The next coordinator repeats a stamped batch, and its partition recognizes the duplicate.
+/// At most one loop runs.
 /// </summary>
 internal sealed class DeadLetterArchiver(QueueContext queue, QueueLedger ledger)
 {
-    private const int DeadLettersAtOnce = 256;
+    private const int RecordsAtOnce = 1_000;
 
+    private static readonly QueueRpcResponse Delayed = QueueRpcResponse.Unknown(
+        "the letters cannot be republished yet; the broker keeps trying, and logs the cause as event 2318");
+
+    /// <summary>Each partition has its own producer, because a higher epoch would fence another partition's unfinished batch.</summary>
+    private readonly Dictionary<PartitionNumber, LetterStamp> _stamps = [];
+    private readonly List<(PendingQueueRequest Turn, ImmutableArray<int>.Builder Late)> _waiting = [];
     private bool _isRunning;
 
     /// <summary>The caller must hold the queue's lock.</summary>
@@ -22,83 +30,215 @@ internal sealed class DeadLetterArchiver(QueueContext queue, QueueLedger ledger)
         }
     }
 
+    /// <summary>
+    /// Responds once none of the request's letters is pending. <paramref name="late"/> has the indexes of those that it has not taken. The
+    /// caller must hold the queue's lock.
+    /// </summary>
+    public void RespondWhenWritten(PendingQueueRequest turn, ImmutableArray<int>.Builder late)
+    {
+        _waiting.Add((turn, late));
+        RespondToFinished();
+    }
+
     private async Task RunAsync()
     {
         Backoff backoff = new(ActiveQueue.GroupWatchPause, ClusterTimeouts.RouteWaitMax, static () => 0);
         try
         {
-            while (TakeDead() is var (batches, stored))
+            while (FindPartitions() is [_, ..] partitions)
             {
-                QueueRpcResponse outcome = await stored;
-                bool isStored = outcome.Status == CursorStatus.Done;
-                bool isComplete = isStored;
-                foreach (DeadBatch batch in batches)
+                bool isComplete = true;
+                foreach (PartitionNumber partition in partitions)
                 {
-                    if (!isStored || queue.Owner.IsOver)
-                    {
-                        break;
-                    }
-
-                    IReadOnlyList<Offset> archived = await queue.Node.DeadLetters(queue.Key, batch.Partition, batch.Records);
-                    if (archived.Count != batch.Records.Length)
-                    {
-                        isComplete = false;
-                    }
-
-                    Acknowledge(batch, archived);
+                    queue.Owner.Over.ThrowIfCancellationRequested();
+                    isComplete &= await ArchiveAsync(partition);
                 }
 
-                await Task.Delay(backoff.Next(wasStable: isComplete), queue.Node.Time, queue.Owner.Over);
+                TimeSpan pause = backoff.Next(wasStable: isComplete);
+                if (!isComplete)
+                {
+                    FailWaiting();
+                    await Task.Delay(pause, queue.Node.Time, queue.Owner.Over);
+                }
             }
         }
         catch (Exception e) when (queue.IsShutdown(e))
         {
-            // The next coordinator continues.
+            FailWaiting(); // The next coordinator continues.
         }
         catch (Exception e)
         {
             queue.Fail(e);
+            FailWaiting();
         }
     }
 
-    /// <summary>Returns the records to archive, and a task that completes when their failures are stored. Null if there are none.</summary>
-    private (DeadBatch[] Batches, Task<QueueRpcResponse> Stored)? TakeDead()
+    /// <summary>If there are none, the loop must end.</summary>
+    private PartitionNumber[] FindPartitions()
     {
         lock (queue.Gate)
         {
             _isRunning = !ledger.IsClosed && ledger.Deliveries.HasDead;
-            if (!_isRunning)
+            if (_isRunning)
             {
-                return null;
+                return [.. ledger.Deliveries.Partitions.Where(static part => part.Value.Failed.Dead.Count > 0).Select(part => part.Key)];
             }
 
-            PendingQueueRequest barrier = new(new(QueueVerb.Describe, queue.Key), queue.Node.View.Own.Node, CancellationToken.None);
-            _ = barrier.TryBegin();
-            ledger.Respond(barrier, QueueRpcResponse.Done);
-            IEnumerable<DeadBatch> batches =
-                from part in ledger.Deliveries.Partitions
-                from offsets in part.Value.Failed.Dead.Chunk(DeadLettersAtOnce)
-                select new DeadBatch(part.Key, part.Value.Era, [.. offsets.Select(at => part.Value.Failed.Find(at)!.Value)]);
-            return ([.. batches], barrier.End);
+            RespondToFinished();
+            FailWaiting();
+            return [];
         }
     }
 
-    private void Acknowledge(DeadBatch batch, IReadOnlyList<Offset> archived)
+    /// <summary>Archives one batch. Returns false if that must be repeated later.</summary>
+    private async Task<bool> ArchiveAsync(PartitionNumber partition)
     {
-        AckedRuns runs = new();
-        foreach (Offset at in archived)
+        Pending pending = TakePending(partition);
+        if (pending.Records.IsEmpty)
         {
-            runs.Add(batch.Partition, at);
+            return true;
         }
 
+        if (queue.Node.Letters is not { } sink || await sink.PrepareAsync(queue.Key, partition, pending.Records) is not { } batch)
+        {
+            return false;
+        }
+
+        Task<bool> saving = batch is LettersToWrite letters ? WriteAsync(sink, pending, letters) : StoreAsync(pending);
+        bool isDone = await saving;
+        if (isDone)
+        {
+            Finish(pending, batch);
+        }
+
+        return isDone;
+    }
+
+    /// <summary>A stamped batch comes first, so that a partition has at most one.</summary>
+    private Pending TakePending(PartitionNumber partition)
+    {
         lock (queue.Gate)
         {
-            if (!runs.IsEmpty && !ledger.IsClosed && ledger.Deliveries.Of(batch.Partition).Era == batch.Era)
-            {
-                ledger.Acknowledge(queue.Metadata, runs, turn: null, QueueRpcResponse.Done);
-            }
+            Deliveries part = ledger.Deliveries.Of(partition);
+            FailedDelivery[] dead = [.. part.Failed.Dead.Select(at => part.Failed.Find(at)!.Value)];
+            LetterStamp? stamp = dead.Select(static one => one.Stamp).FirstOrDefault(static one => one is not null);
+            return new Pending(partition, part.Era, [.. dead.Where(one => one.Stamp == stamp).Take(RecordsAtOnce)]);
         }
     }
 
-    private sealed record DeadBatch(PartitionNumber Partition, DeliveryStamp Era, ImmutableArray<FailedDelivery> Records);
+    private async Task<bool> WriteAsync(ILetterSink sink, Pending pending, LettersToWrite letters)
+    {
+        LetterStamp? stamp = pending.Records[0].Stamp;
+        if (stamp is null && queue.Metadata.Level >= FormatLevel.Six)
+        {
+            stamp = await NextStampAsync(sink, pending.Partition);
+            if (stamp is null)
+            {
+                return false;
+            }
+        }
+
+        FailedDelivery[] stamped = [.. pending.Records.IntersectBy(letters.Offsets, one => one.Offset).Select(Stamp)];
+        return await StoreAsync(pending, stamped) && await letters.AppendAsync(stamp);
+
+        FailedDelivery Stamp(FailedDelivery record) => record with { Stamp = stamp };
+    }
+
+    private async ValueTask<LetterStamp?> NextStampAsync(ILetterSink sink, PartitionNumber partition)
+    {
+        if (_stamps.TryGetValue(partition, out LetterStamp last) && last.Epoch.Value < short.MaxValue - 1)
+        {
+            return _stamps[partition] = last with { Epoch = new ProducerEpoch((short)(last.Epoch.Value + 1)) };
+        }
+
+        if (await sink.AllocateProducerAsync() is not { } producer)
+        {
+            return null;
+        }
+
+        return _stamps[partition] = new LetterStamp(producer, default);
+    }
+
+    /// <summary>Returns true once the group's failures have committed, including the changed ones.</summary>
+    private async Task<bool> StoreAsync(Pending pending, params FailedDelivery[] changed)
+    {
+        PendingQueueRequest barrier = new(new(QueueVerb.Describe, queue.Key), queue.Node.View.Own.Node, CancellationToken.None);
+        lock (queue.Gate)
+        {
+            if (FindCurrent(pending) is not { } part || !Array.TrueForAll(changed, one => part.IsDead(one.Offset)))
+            {
+                return false;
+            }
+
+            Array.ForEach(changed, one => part.Record(one));
+            ledger.StoreFailures();
+            _ = barrier.TryBegin();
+            ledger.Respond(barrier, QueueRpcResponse.Done);
+        }
+
+        QueueRpcResponse outcome = await barrier.End;
+        return outcome.Status == CursorStatus.Done;
+    }
+
+    private void Finish(Pending pending, LetterBatch batch)
+    {
+        lock (queue.Gate)
+        {
+            if (FindCurrent(pending) is not { } part)
+            {
+                return;
+            }
+
+            if (batch is LettersToReopen)
+            {
+                foreach (Offset at in batch.Offsets)
+                {
+                    part.Record(new FailedDelivery(at, Count: 1));
+                }
+
+                ledger.StoreFailures();
+            }
+            else
+            {
+                AckedRuns runs = new();
+                foreach (Offset at in batch.Offsets)
+                {
+                    runs.Add(pending.Partition, at);
+                }
+
+                ledger.Acknowledge(queue.Metadata, runs, turn: null, QueueRpcResponse.Done);
+            }
+
+            RespondToFinished();
+        }
+    }
+
+    /// <summary>Returns null if the group has closed, or has been reset or deleted.</summary>
+    private Deliveries? FindCurrent(Pending pending) =>
+        !ledger.IsClosed && ledger.Deliveries.Of(pending.Partition) is var part && part.Era == pending.Era ? part : null;
+
+    private void RespondToFinished() => _waiting.RemoveAll(waiting =>
+    {
+        QueueRpcRequest request = waiting.Turn.Question;
+        Deliveries part = ledger.Deliveries.Of(request.Partition);
+        if (request.Failures.Any(letter => part.IsDead(letter.Offset)))
+        {
+            return false;
+        }
+
+        IEnumerable<int> reopened = request.Failures.Index().Where(one => !part.Acked.Contains(one.Item.Offset)).Select(one => one.Index);
+        ledger.Respond(waiting.Turn, QueueRpcResponse.Done with { Late = [.. waiting.Late.Union(reopened).Order()] });
+        return true;
+    });
+
+    private void FailWaiting()
+    {
+        lock (queue.Gate)
+        {
+            _waiting.ForEach(static waiting => waiting.Turn.Complete(Delayed));
+            _waiting.Clear();
+        }
+    }
+
+    private sealed record Pending(PartitionNumber Partition, DeliveryStamp Era, ImmutableArray<FailedDelivery> Records);
 }

@@ -118,6 +118,11 @@ internal sealed class OperatorRequests(QueueContext queue, QueueLedger ledger)
             return tooMany;
         }
 
+        if (_deliveries.Of(request.Partition).Failed.Dead.Count + request.Failures.Length > QueueLimits.InFlightMax)
+        {
+            return $"{QueueLimits.InFlightMax} letters of partition {request.Partition} are already being retried; wait for them";
+        }
+
         AckedOffsets before = _deliveries.Of(request.Partition).Acked;
         AckedOffsets after = before.Copy();
         foreach (OffsetRange range in request.Ranges)

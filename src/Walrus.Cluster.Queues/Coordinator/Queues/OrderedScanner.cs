@@ -7,12 +7,62 @@ namespace Walrus.Cluster.Queues;
 /// Scans the log for a queue that orders by key, and selects its first deliveries. One search runs at a time. The caller must not hold
 /// the queue's lock.
 /// </summary>
-internal sealed class OrderedScanner(QueueContext queue, QueueLedger ledger, QueueCaches caches, QueueReader reader)
+internal sealed class OrderedScanner(QueueContext queue, QueueLedger ledger, QueueCaches caches, QueueReader reader, QueueSignal signal)
 {
     private const int ScanRecordsMin = 64;
+    private const int ConfirmationsMax = 2;
 
     /// <summary>For each partition, the last compaction after which all blocking records were verified.</summary>
     private readonly Dictionary<PartitionNumber, CompactionState> _compactionsSeen = [];
+
+    /// <summary>The addition of partitions whose older records are all finished, and the queue's version at that time.</summary>
+    private (long AddedMs, int Version)? _settled;
+
+    /// <summary>Scans all partitions and sets <see cref="QueueSearch.MovedKeys"/>, if a key may have records in several.</summary>
+    public async Task ScanForMovedKeysAsync(QueueSearch search, TopicMetadata topic)
+    {
+        int version = ledger.Deliveries.Version;
+        if (topic.Configuration.Extra.Growth is not { TimeMs: var added } growth || _settled == (added, version))
+        {
+            return;
+        }
+
+        EntryTimestamp cutoff = new(added + (long)MovedKeys.StaleProducerTime.TotalMilliseconds);
+        bool isPastCutoff = EntryTimestamp.From(queue.Node.Time.GetUtcNow()) > cutoff;
+        PartitionNumber[] partitions = [.. Enumerable.Range(0, topic.Partitions.Length).Select(static at => new PartitionNumber(at))];
+        search.IsConfirming = true;
+        _ = await ScanAllAsync(search, partitions);
+
+        // A record's predecessor was stored before it, so the other partitions' ends must be read after the record.
+        Offset[] ends = [];
+        bool hasMore = true;
+        for (int round = 0; hasMore && round < ConfirmationsMax; round++)
+        {
+            ends = Array.ConvertAll(partitions, NextOf);
+            _ = await caches.Idle.TakeUnconfirmedAsync(Array.FindAll(partitions, IsAtEnd), queue.Owner.Over);
+            hasMore = await ScanAllAsync(search, partitions);
+        }
+
+        search.Skipped.Clear();
+        lock (queue.Gate)
+        {
+            search.MovedKeys = new MovedKeys(growth, cutoff);
+            foreach ((PartitionNumber partition, Offset end) in partitions.Zip(ends))
+            {
+                search.MovedKeys.Add(partition, ledger.Deliveries.Of(partition).Order ?? new(), end, IsAtEnd(partition));
+            }
+
+            if (isPastCutoff && search.MovedKeys.HaveSettled)
+            {
+                _settled = (added, version);
+            }
+        }
+
+        if (hasMore || _settled == (added, version))
+        {
+            signal.Wake();
+        }
+    }
 
     /// <summary>Scans up to the inherited deliveries, so that they can be delivered again.</summary>
     public async Task ScanInheritedAsync(QueueSearch search, PartitionNumber partition)
@@ -45,7 +95,7 @@ internal sealed class OrderedScanner(QueueContext queue, QueueLedger ledger, Que
                     return;
                 }
             }
-            else if (!search.Wants(search.Room) || !await ScanAsync(search, partition))
+            else if (!search.Wants(search.Room) || search.MovedKeys is not null || !await ScanAsync(search, partition))
             {
                 return;
             }
@@ -53,6 +103,32 @@ internal sealed class OrderedScanner(QueueContext queue, QueueLedger ledger, Que
             search.CompactBuffers();
         }
     }
+
+    /// <summary>Scans each partition to its end or its limit. Returns true if there were new records.</summary>
+    private async Task<bool> ScanAllAsync(QueueSearch search, PartitionNumber[] partitions)
+    {
+        bool hasScanned = false;
+        foreach (PartitionNumber partition in partitions)
+        {
+            while (!search.IsGone && await ScanAsync(search, partition))
+            {
+                search.CompactBuffers();
+                hasScanned = true;
+            }
+        }
+
+        return hasScanned;
+    }
+
+    private Offset NextOf(PartitionNumber partition)
+    {
+        lock (queue.Gate)
+        {
+            return ledger.Deliveries.Of(partition).FreshFrom(Offset.Zero);
+        }
+    }
+
+    private bool IsAtEnd(PartitionNumber partition) => caches.Idle.EndsAt(partition, NextOf(partition));
 
     private bool HasUnscanned(PartitionNumber partition)
     {
@@ -67,9 +143,15 @@ internal sealed class OrderedScanner(QueueContext queue, QueueLedger ledger, Que
     {
         lock (queue.Gate)
         {
-            while (search.Wants(search.Room) && ledger.Deliveries.Of(partition).Order?.FindReady(from) is var (at, cached))
+            KeyOrder? order = ledger.Deliveries.Of(partition).Order;
+            while (search.Wants(search.Room) && order?.FindReady(from) is var (at, cached))
             {
                 from = at.Next;
+                if (search.MovedKeys?.MayDeliver(partition, order, at) == false)
+                {
+                    continue;
+                }
+
                 if (cached is null)
                 {
                     return at;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Metadata;
 using Walrus.Storage;
 
 namespace Walrus.Cluster.Queues;
@@ -58,8 +59,11 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
         }
     }
 
-    private static bool NeedsCurrentMetadata(QueueRpcRequest request) =>
-        request.Verb is QueueVerb.Create or QueueVerb.Finish or QueueVerb.GiveUp || !request.Failures.IsEmpty;
+    /// <summary>After a promotion's write, the coordinator knows that it must reject a running mirror's.</summary>
+    private bool NeedsCurrentMetadata(QueueRpcRequest request) =>
+        request.Verb is QueueVerb.Create or QueueVerb.Finish or QueueVerb.GiveUp
+        || !request.Failures.IsEmpty
+        || (request.IsRestore && queue.FindTopic() is { IsMirror: true });
 
     /// <summary>
     /// True if the target offset of a seek is beyond the log end that this node can see. Such a seek must be retried. Otherwise the offset
@@ -83,7 +87,7 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
         {
             case QueueVerb.Acknowledge:
                 _receipts.Acknowledge(turn, missing);
-                return; // The ledger wakes the waiting consumers, and only if a limit may have held them back.
+                return; // The ledger wakes the waiting consumers.
             case QueueVerb.Release or QueueVerb.Extend or QueueVerb.Defer:
                 _receipts.ChangeLocks(turn);
                 break;
@@ -98,10 +102,10 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
                 turn.Complete(QueueRpcResponse.Rejected(tooMany));
                 break;
             case QueueVerb.Create when !_deliveries.IsCreated:
-                ledger.Create(turn);
+                ledger.Create(request.Starts, turn);
                 break;
-            case QueueVerb.Place when request.OnlyAdvances && HasReached(request.Partition, request.Position):
-                ledger.Respond(turn, QueueRpcResponse.Done);
+            case QueueVerb.Place when request.IsMirrored && queue.FindTopic()?.FollowsSourceAt(queue.Node.Time.GetUtcNow()) != true:
+                turn.Complete(QueueRpcResponse.Rejected(MirrorState.Sealed));
                 break;
             case QueueVerb.Place when !request.Failures.IsEmpty:
                 _operators.Restore(turn);
@@ -126,9 +130,6 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
         ledger.Account();
         signal.Wake();
     }
-
-    private bool HasReached(PartitionNumber partition, Offset position) =>
-        _deliveries.IsCreated && _deliveries.Of(partition).Acked.Position >= position;
 
     private void Pause(PendingQueueRequest turn)
     {

@@ -58,6 +58,11 @@ internal sealed class QueueDispatcher(QueueContext queue, QueueLedger ledger, Wa
             await finder.FindSkippedAsync(search);
         }
 
+        if (search.Found.Count > 0 && !_deliveries.IsCreated)
+        {
+            await CreateAtStartsAsync(search);
+        }
+
         if (head.Question.Verb == QueueVerb.Receive && search.Found.Count > 0 && !await queue.Owner.IsStillOwnerAsync())
         {
             // This node may have been replaced as coordinator, and its successor may have acknowledged these records. TAKE needs no such
@@ -87,6 +92,25 @@ internal sealed class QueueDispatcher(QueueContext queue, QueueLedger ledger, Wa
         }
 
         return new QueueRpcResponse(CursorStatus.Done) { Deliveries = deliveries.MoveToImmutable(), Holds = search.PassOn() };
+    }
+
+    /// <summary>Creates a queue that does not start at the log start offsets. That outdates the search.</summary>
+    private async Task CreateAtStartsAsync(QueueSearch search)
+    {
+        if (await queue.Node.FindStarts(queue.Key) is not { } starts)
+        {
+            search.Found.Clear();
+            search.Problem = $"the offsets of Kafka group {queue.Key.Name}, at which the new queue would start, cannot be read; retry";
+            return;
+        }
+
+        lock (queue.Gate)
+        {
+            if (!starts.IsEmpty && !_deliveries.IsCreated && !ledger.IsClosed && queue.Owner.NoRoomFor(queue.Key) is null)
+            {
+                ledger.Create(starts, turn: null);
+            }
+        }
     }
 
     /// <summary>Acts on a search that began at <paramref name="version"/>. Returns false if nothing changed.</summary>
@@ -244,11 +268,10 @@ internal sealed class QueueDispatcher(QueueContext queue, QueueLedger ledger, Wa
     private QueueRpcResponse LockRecords(QueueRpcRequest request, QueueSearch search, DeliveryStamp stamp)
     {
         TimeSpan until = queue.Now + request.Visibility;
-        bool canExhaust = !request.KeepsExhausted || queue.Metadata.Queues.Of(queue.Key.Name.Value).DeadLetterTopic is not null;
         return BuildResponse(search, (partition, entry) =>
         {
             Deliveries part = _deliveries.Of(partition);
-            int count = part.HandOut(entry.Offset, stamp, until, request.Member, canExhaust, request.IsolatesSuspects);
+            int count = part.HandOut(entry.Offset, stamp, until, request.Member, request.IsolatesSuspects);
             bool isSuspect = request.IsolatesSuspects && part.Suspects.Contains(entry.Offset);
             return new QueueDelivery(new DeliveryReceipt(partition, entry.Offset, stamp), count, entry) { IsSuspect = isSuspect };
         });

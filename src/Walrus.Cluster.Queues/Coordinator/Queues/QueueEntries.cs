@@ -15,12 +15,12 @@ internal readonly record struct FoundEntry(PartitionReadStatus Status, Entry? En
 /// A group's read cache. Keeps the result of one read per partition until its last record has been looked up. Record values stay in pooled
 /// buffers, which callers retain through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
-internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int readBytes = QueueRpcRequest.GroupAnswerBytes)
+internal sealed class QueueEntries(CursorCoordinator owner, QueueKey key, int readBytes = QueueRpcRequest.GroupAnswerBytes)
 {
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Dictionary<PartitionNumber, CachedRead> _read = [];
-    private readonly TopicReads _reads = new(owner, topic, areBorrowed: true);
+    private readonly TopicReads _reads = new(owner, key.Topic, key.Name);
 
     /// <summary>
     /// Returns the record at <paramref name="at"/>, reading if necessary, and retains its buffer in <paramref name="holds"/>.
@@ -41,7 +41,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
         if (read.Status != PartitionReadStatus.Entries)
         {
             bool isTruncated =
-                owner.Context.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(read.Next, read.Newest)
+                owner.Context.View.State.FindPartition(new PartitionId(key.Topic, partition))?.FindTruncation(read.Next, read.Newest)
                     is not null;
             return new FoundEntry(read.Status, null, read.Start, read.Reason) { Next = isTruncated ? at : read.Next };
         }
@@ -83,7 +83,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
         }
 
         Entry found = kept.Read.Entries[EntryOrder.Find(kept.Read.Entries, at)];
-        PartitionMetadata? metadata = owner.Context.View.State.FindPartition(new PartitionId(topic, partition));
+        PartitionMetadata? metadata = owner.Context.View.State.FindPartition(new PartitionId(key.Topic, partition));
         if (found.Offset < metadata?.Start || metadata?.FindTruncation(found.Offset.Next, kept.Read.Newest) is not null)
         {
             Forget(partition); // The record was deleted or truncated after it was cached.

@@ -88,7 +88,8 @@ internal sealed class QueueLedger
         if (queues != _configuredBy)
         {
             _configuredBy = queues;
-            _deliveries.Configure(queues.Of(_queue.Key.Name.Value).PolicyFor(_queue.Key.Topic));
+            QueueKey key = _queue.Key;
+            _deliveries.Configure(LetterGroups.Contains(key.Name) ? null : queues.Of(key.Name.Value).PolicyFor(key.Topic));
             Account();
             _signal.Wake();
         }
@@ -99,7 +100,7 @@ internal sealed class QueueLedger
     {
         Configure();
         bool hasExpired = _deliveries.Expire(_queue.Now);
-        if (hasExpired && _deliveries.Policy is not null)
+        if (hasExpired)
         {
             _signal.Wake();
         }
@@ -109,11 +110,11 @@ internal sealed class QueueLedger
     }
 
     /// <summary>Stores all start offsets in one record, because a partition without one starts at its beginning.</summary>
-    public void Create(PendingQueueRequest turn)
+    public void Create(ImmutableArray<Offset> offsets, PendingQueueRequest? turn)
     {
         DeliveryStamp stamp = NextStamp();
         ImmutableArray<AckedPart> starts =
-            [.. turn.Question.Starts.Select((start, number) => new AckedPart(new(number), start, [], NewestOf(new(number))))];
+            [.. offsets.Select((start, number) => new AckedPart(new(number), start, [], NewestOf(new(number))))];
         _writer.Write(new QueueCreated(Segment, _queue.Key, stamp) { Starts = starts }, turn, QueueRpcResponse.Done);
         _deliveries.Create(stamp);
         foreach (AckedPart start in starts)
@@ -147,7 +148,6 @@ internal sealed class QueueLedger
     public void Acknowledge(ClusterMetadata state, AckedRuns done, PendingQueueRequest? turn, QueueRpcResponse response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
-        bool wasFull = _deliveries.Tracked >= QueueLimits.InFlightMax;
         foreach (AckedPart part in parts)
         {
             _deliveries.Acknowledge(part);
@@ -156,20 +156,42 @@ internal sealed class QueueLedger
         parts = [.. parts.Select(part => part.WidenedTo(_deliveries.Of(part.Partition).Acked))];
         _writer.Write(new QueueAcknowledged(Segment, _queue.Key, parts), turn, response);
         Account();
-        if (wasFull || _deliveries.Policy is not null)
-        {
-            _signal.Wake();
-        }
+        _signal.Wake();
     }
 
-    /// <summary>Acknowledges the offset ranges that an operator's request names.</summary>
+    /// <summary>Acknowledges the offset ranges that an operator's request names, except the letters that are being retried.</summary>
     public void AcknowledgeRanges(PendingQueueRequest turn)
     {
         QueueRpcRequest request = turn.Question;
         Deliveries part = Renew(request.Partition);
-        AckedPart finished = AckedPart.Of(request.Partition, part.Acked.Position, request.Ranges, part.Newest);
+        ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
+        foreach ((int index, FailedDelivery letter) in request.Failures.Index())
+        {
+            if (part.Acked.Contains(letter.Offset) || part.IsDead(letter.Offset))
+            {
+                late.Add(index);
+            }
+            else
+            {
+                part.Record(letter);
+            }
+        }
+
+        StoreFailures();
+        AckedOffsets retried = new(Offset.Zero);
+        foreach (Offset at in part.Failed.Dead)
+        {
+            retried.Add(new OffsetRange(at, at.Next));
+        }
+
+        AckedPart finished = AckedPart.Of(request.Partition, part.Acked.Position, request.Ranges.SelectMany(retried.GapsIn), part.Newest);
         _deliveries.Acknowledge(finished);
-        _writer.Write(new QueueAcknowledged(Segment, _queue.Key, [finished.WidenedTo(part.Acked)]), turn, QueueRpcResponse.Done);
+        QueueAcknowledged record = new(Segment, _queue.Key, [finished.WidenedTo(part.Acked)]);
+        _writer.Write(record, request.Failures.IsEmpty ? turn : null, QueueRpcResponse.Done);
+        if (!request.Failures.IsEmpty)
+        {
+            _archiver.RespondWhenWritten(turn, late);
+        }
     }
 
     /// <summary>Stores the new delivery counts, and starts archiving the records that were rejected or have no attempt left.</summary>

@@ -38,6 +38,9 @@ internal sealed class QueueSearch(QueueRpcRequest request, ClusterMetadata began
     /// <summary>Keeps alive the pooled read buffers that the values of the collected records still point into.</summary>
     public ValueHolds Holds { get; private set; } = new();
 
+    /// <summary>Set while an ordered queue must keep each key's order across partitions.</summary>
+    public MovedKeys? MovedKeys { get; set; }
+
     /// <summary>The topic was deleted.</summary>
     public bool IsGone { get; set; }
 

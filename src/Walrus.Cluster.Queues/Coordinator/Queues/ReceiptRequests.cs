@@ -9,6 +9,9 @@ namespace Walrus.Cluster.Queues;
 /// </summary>
 internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, WaitingPolls polls, QueueEntries entries)
 {
+    /// <summary>How many records of a partition may await their dead letters with a stack trace.</summary>
+    private const int PendingErrorsMax = 1_000;
+
     private readonly QueueDeliveries _deliveries = ledger.Deliveries;
 
     /// <summary>
@@ -100,7 +103,8 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
             if (isAccepted)
             {
                 // The record may be in a newer segment than the stored one. Noting that afterwards would look like a log truncation.
-                ledger.Renew(receipt.Partition).Reject(receipt.Offset, turn.Question.Reason);
+                Deliveries part = ledger.Renew(receipt.Partition);
+                part.Reject(receipt.Offset, turn.Question.Reason, ErrorOf(turn.Question, part));
             }
             else if (verdict != ReceiptVerdict.Done)
             {
@@ -119,15 +123,12 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
         TimeSpan now = queue.Now;
         ledger.Advance();
 
-        // The last errors are a convenience, and a node with many failed records has no memory for them.
-        string? reason = queue.Node.Groups.HasMemoryForReasons ? request.Reason : null;
-
         // A share consumer that is closing would fail the records that its polls on other brokers acquire.
         polls.DismissMember(request.Member);
         ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
         for (int i = 0; i < request.Receipts.Length; i++)
         {
-            if (ChangeLock(request, request.Receipts[i], now, reason) != ReceiptVerdict.Good)
+            if (ChangeLock(request, request.Receipts[i], now) != ReceiptVerdict.Good)
             {
                 late.Add(i);
             }
@@ -137,7 +138,7 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
         ledger.Respond(turn, QueueRpcResponse.Done with { Late = late.ToImmutable() });
     }
 
-    private ReceiptVerdict ChangeLock(QueueRpcRequest request, DeliveryReceipt receipt, TimeSpan now, string? reason)
+    private ReceiptVerdict ChangeLock(QueueRpcRequest request, DeliveryReceipt receipt, TimeSpan now)
     {
         // A later coordinator holds this lock. This node would write nothing, and so not notice that it has been replaced.
         if (receipt.Stamp.Segment.Value > queue.Owner.Segment.Value)
@@ -158,9 +159,16 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
             { Verb: QueueVerb.Defer } => part.Defer(receipt.Offset, receipt.Stamp, now),
             { IsUnused: true } => part.ReleaseUnused(receipt.Offset, receipt.Stamp, now),
             { Member: not 0 } => part.Abandon(receipt.Offset, receipt.Stamp, now),
-            _ => part.Release(receipt.Offset, receipt.Stamp, now, request.Delay, reason),
+            _ => part.Release(receipt.Offset, receipt.Stamp, now, request.Delay, FindReason(), ErrorOf(request, part)),
         };
+
+        // The last errors are a convenience, and a node with many failed records has no memory for them. A letter needs its reason.
+        string? FindReason() =>
+            queue.Node.Groups.HasMemoryForReasons || part.Locks.Find(receipt.Offset) is { IsLastAttempt: true } ? request.Reason : null;
     }
+
+    private string? ErrorOf(QueueRpcRequest request, Deliveries part) =>
+        queue.Node.Groups.HasMemoryForReasons && part.Failed.Dead.Count < PendingErrorsMax ? request.Error : null;
 
     private ReceiptVerdict Judge(in DeliveryReceipt receipt, HashSet<(PartitionNumber, Offset)> missing) =>
         missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt);

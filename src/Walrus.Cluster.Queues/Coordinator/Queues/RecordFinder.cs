@@ -24,7 +24,7 @@ internal sealed class RecordFinder
         _caches = caches;
         _signal = signal;
         _reader = new QueueReader(queue, ledger, caches, signal);
-        _scanner = new OrderedScanner(queue, ledger, caches, _reader);
+        _scanner = new OrderedScanner(queue, ledger, caches, _reader, signal);
     }
 
     /// <summary>
@@ -61,7 +61,12 @@ internal sealed class RecordFinder
             await _scanner.ScanInheritedAsync(search, PartitionAt(i));
         }
 
-        for (int i = 0; i < partitions && mayBeLast && _deliveries.Policy is not null && search.Wants(search.Room); i++)
+        if (_deliveries.OrdersByKey)
+        {
+            await _scanner.ScanForMovedKeysAsync(search, topic);
+        }
+
+        for (int i = 0; i < partitions && mayBeLast && search.Wants(search.Room); i++)
         {
             await FindReturnedAsync(search, PartitionAt(i), isLastAttempt: true);
             if (search.Found.Count > 0)

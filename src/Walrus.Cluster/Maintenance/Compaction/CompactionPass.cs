@@ -106,7 +106,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
         bool Add(in EntryView record)
         {
             (records, keyless) = (records + 1, keyless + (record.HasKey ? 0 : 1));
-            bool fits = !record.HasKey || _keys.TrySet(record.Key, record.Offset);
+            bool fits = !record.HasKey || HiddenRecords.IsHidden(record) || _keys.TrySet(record.Key, record.Offset);
             _cleanEnd = fits ? _cleanEnd : record.Offset;
             return fits;
         }
@@ -175,7 +175,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
         {
             long readStart = context.Time.GetTimestamp();
             PartitionRead read =
-                await context.Reader.ReadBatchesAsync(id, within: null, from, context.Options.ChunkBytes, cancellationToken);
+                await context.Reader.ReadBatchesAsync(id, null, from, context.Options.ChunkBytes, withRetries: true, cancellationToken);
             _diskTime = context.Time.GetElapsedTime(readStart);
             if (read.Status == PartitionReadStatus.OutOfRange)
             {

@@ -6,9 +6,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads with Kafka's <c>read_committed</c> isolation: stops at the first batch of an open transaction, and hides aborted records and
-/// control batches. The producer's next transaction marker determines whether a batch is committed or aborted, so any node can determine
-/// that from the log alone.
+/// Reads with Kafka's <c>read_committed</c> isolation: stops at the first batch of an open transaction, and hides aborted records,
+/// <see cref="HiddenRecords"/> and control batches. The producer's next transaction marker determines whether a batch is committed or
+/// aborted, so any node can determine that from the log alone.
 /// </summary>
 internal sealed class CommittedReader(PartitionReader reader, IClusterView view, TimeProvider time) : IPartitionReader
 {
@@ -20,6 +20,8 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     /// </summary>
     private const int HiddenLagMax = 1_000;
 
+    private const int RetryReadBytes = 64 * 1024;
+
     private readonly LargeReads _largeReads = new(time);
     private readonly MarkerLookAhead _lookAhead = new(reader, view, time);
 
@@ -27,7 +29,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     /// Caches the offset range that <see cref="SkipHiddenAsync"/> last found to contain only transaction markers and aborted records. The
     /// key is the partition's last segment.
     /// </summary>
-    private readonly ConditionalWeakTable<SegmentMetadata, StrongBox<OffsetRange>> _hidden = [];
+    private readonly ConditionalWeakTable<SegmentMetadata, HiddenRange> _hidden = [];
 
     /// <summary>Bounds the reads of <see cref="SkipHiddenAsync"/>. Each can return a batch of the largest size.</summary>
     private readonly ConcurrencyLimit _lagReads = new(2);
@@ -37,7 +39,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, bytesMax);
+        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, withRetries: false, cancellationToken), from, bytesMax);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
@@ -45,7 +47,8 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        DecodeAsync(ReadBatchesAsync(segment.Partition, segment.Number, from, bytesMax, cancellationToken), from, bytesMax);
+        DecodeAsync(
+            ReadBatchesAsync(segment.Partition, segment.Number, from, bytesMax, withRetries: false, cancellationToken), from, bytesMax);
 
     /// <inheritdoc/>
     public IPartitionWatch Watch() => reader.Watch();
@@ -55,7 +58,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     /// segment. Returns <see cref="PartitionReadStatus.AtEnd"/> if no batch is left to return before the end or before an open transaction.
     /// </summary>
     public async ValueTask<PartitionRead> ReadBatchesAsync(
-        PartitionId partition, SegmentNumber? within, Offset from, int bytesMax, CancellationToken cancellationToken)
+        PartitionId partition, SegmentNumber? within, Offset from, int bytesMax, bool withRetries, CancellationToken cancellationToken)
     {
         for (Offset next = from; ; await Task.Yield())
         {
@@ -65,12 +68,16 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
                 return read with { Next = next };
             }
 
-            if (read.Aborted is null)
+            ReadOnlyMemory<byte> visible = read.Aborted is null ? read.Batches : WithoutAborted(read.Batches.Span, read.Aborted);
+            if (!withRetries && HiddenRecords.Remove(visible.Span, next) is { } remaining)
+            {
+                visible = remaining.WrittenMemory;
+            }
+            else if (read.Aborted is null)
             {
                 return read;
             }
 
-            ReadOnlyMemory<byte> visible = WithoutHidden(read.Batches.Span, read.Aborted);
             next = RecordBatches.NextOf(read.Batches.Span);
             read.Buffer?.Release();
             if (!visible.IsEmpty)
@@ -92,31 +99,33 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         ReadDecidedAsync(new Range(partition, from, bytesMax) { AreStored = areStored, Until = highWatermark }, cancellationToken);
 
     /// <summary>
-    /// Moves a consumer's position past the markers and aborted records that follow it, so that they do not count as lag.
+    /// Moves a consumer's position past the markers, aborted records and hidden records that follow it, so that they do not count as lag.
+    /// <paramref name="queue"/> is the group of a queue, which sees its own retries.
     /// </summary>
-    public async ValueTask<Offset> SkipHiddenAsync(PartitionId partition, Offset position, Offset highWatermark)
+    public async ValueTask<Offset> SkipHiddenAsync(PartitionId partition, Offset position, Offset highWatermark, string? queue = null)
     {
         ClusterMetadata state = view.State;
-        if (highWatermark - position is <= 0 or > HiddenLagMax || !state.HasTransactions()
-            || state.FindPartition(partition) is not { } metadata)
+        if (highWatermark - position is <= 0 or > HiddenLagMax || !MayHide(state) || state.FindPartition(partition) is not { } metadata)
         {
             return position;
         }
 
-        if (_hidden.TryGetValue(metadata.Last, out StrongBox<OffsetRange>? known)
-            && known.Value.From <= position && highWatermark <= known.Value.To)
+        if (_hidden.TryGetValue(metadata.Last, out HiddenRange? known) && known.Covers(position, highWatermark, queue))
         {
             return highWatermark;
         }
 
-        Offset next = await _lagReads.RunAsync(() => FindVisibleAsync(partition, position), CancellationToken.None);
-        if (next >= highWatermark)
+        HiddenRange found = await _lagReads.RunAsync(() => FindHiddenAsync(partition, position, queue), CancellationToken.None);
+        if (found.To >= highWatermark)
         {
-            _hidden.AddOrUpdate(metadata.Last, new StrongBox<OffsetRange>(new OffsetRange(position, next)));
+            _hidden.AddOrUpdate(metadata.Last, found);
         }
 
-        return Offset.Min(next, highWatermark);
+        return Offset.Min(found.To, highWatermark);
     }
+
+    /// <summary>False if no offset of the cluster can be a marker, an aborted record or a retry.</summary>
+    public static bool MayHide(ClusterMetadata state) => state.HasTransactions() || state.Queues.HasDeadLetterTopics;
 
     /// <summary>A read returns a whole batch, however large it is. Only this much of it is decoded, and the caller reads again.</summary>
     private static long DecodedBytesMax(int bytesMax) => Math.Max(4L * bytesMax, 2 * PortableSegment.PieceBytesMax);
@@ -131,7 +140,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         return read with { Entries = entries, Batches = default, Buffer = null };
     }
 
-    private static ReadOnlyMemory<byte> WithoutHidden(ReadOnlySpan<byte> batches, IReadOnlyList<AbortedTransaction> aborted)
+    private static ReadOnlyMemory<byte> WithoutAborted(ReadOnlySpan<byte> batches, IReadOnlyList<AbortedTransaction> aborted)
     {
         ArrayBufferWriter<byte> visible = new(batches.Length);
         HashSet<ProducerId> hidden = [];
@@ -188,7 +197,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     private async ValueTask<PartitionRead> ReadForQueueAsync(
         PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
     {
-        PartitionRead read = await ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken);
+        PartitionRead read = await ReadBatchesAsync(partition, within: null, from, bytesMax, withRetries: true, cancellationToken);
         if (read.Batches.Length <= LargeReads.OrdinaryBytesMax)
         {
             IReadOnlyList<Entry> entries = RecordBatches.ReadLeading(read.Batches, from, DecodedBytesMax(bytesMax), lendsValues: true);
@@ -202,7 +211,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
             read.Buffer?.Release();
             read = default;
             permit = await _largeReads.AcquireAsync(cancellationToken);
-            read = await ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken);
+            read = await ReadBatchesAsync(partition, within: null, from, bytesMax, withRetries: true, cancellationToken);
         }
 
         // The records are copied, so that the queue's cache does not keep the whole batch.
@@ -217,18 +226,34 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         return read;
     }
 
-    /// <summary>Returns the offset of the next record that is not hidden, or <paramref name="from"/> if the read fails.</summary>
-    private async ValueTask<Offset> FindVisibleAsync(PartitionId partition, Offset from)
+    /// <summary>Returns the offsets up to the next record that the consumer sees. They end early if a read fails.</summary>
+    private async ValueTask<HiddenRange> FindHiddenAsync(PartitionId partition, Offset from, string? queue)
     {
-        PartitionRead read = await ReadBatchesAsync(partition, within: null, from, bytesMax: 1, CancellationToken.None);
-        IReadOnlyList<Entry> leading = RecordBatches.ReadLeading(read.Batches, from, memoryMax: 1, lendsValues: true);
-        read.Buffer?.Release();
-        if (leading.Count > 0)
+        HashSet<string> owners = new(StringComparer.Ordinal);
+        Offset next = from;
+        for (int bytesMax = 1; next - from <= HiddenLagMax; bytesMax = RetryReadBytes)
         {
-            return leading[0].Offset;
+            PartitionRead read = await ReadBatchesAsync(partition, within: null, next, bytesMax, withRetries: true, CancellationToken.None);
+            IReadOnlyList<Entry> leading = RecordBatches.ReadLeading(read.Batches, next, memoryMax: bytesMax, lendsValues: true);
+            read.Buffer?.Release();
+            foreach (Entry record in leading)
+            {
+                if (HiddenRecords.OwnerOf(record) is not { } owner || owner == queue)
+                {
+                    return new HiddenRange(from, record.Offset, owners);
+                }
+
+                owners.Add(owner);
+                next = record.Offset.Next;
+            }
+
+            if (leading.Count == 0)
+            {
+                return new HiddenRange(from, read.Status == PartitionReadStatus.AtEnd ? read.Next : next, owners);
+            }
         }
 
-        return read.Status == PartitionReadStatus.AtEnd ? read.Next : from;
+        return new HiddenRange(from, next, owners);
     }
 
     private async ValueTask<PartitionRead> ReadDecidedAsync(Range range, CancellationToken cancellationToken)
@@ -308,6 +333,12 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         read.Buffer?.Release();
         PartitionReadStatus status = isOpen ? PartitionReadStatus.AtEnd : PartitionReadStatus.Unavailable;
         return read with { Status = status, Reason = lookAhead.Reason, Batches = default, Buffer = null };
+    }
+
+    /// <summary>Offsets at which only the queues of the groups <paramref name="Owners"/> see a record.</summary>
+    private sealed record HiddenRange(Offset From, Offset To, HashSet<string> Owners)
+    {
+        public bool Covers(Offset from, Offset to, string? queue) => From <= from && to <= To && (queue is null || !Owners.Contains(queue));
     }
 
     private readonly record struct Range(PartitionId Partition, Offset From, int BytesMax)

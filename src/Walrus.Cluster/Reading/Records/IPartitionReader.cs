@@ -12,7 +12,10 @@ public interface IPartitionReader
     /// </summary>
     ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Buffer"/>).</summary>
+    /// <summary>
+    /// Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Buffer"/>), and the
+    /// <see cref="HiddenRecords"/> are included. <see cref="QueueReads"/> removes those of other queues.
+    /// </summary>
     ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>

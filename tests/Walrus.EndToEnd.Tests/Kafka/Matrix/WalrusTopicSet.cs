@@ -79,6 +79,30 @@ public sealed class WalrusTopicSet : IAsyncDisposable
         return topic;
     }
 
+    /// <summary>Hidden retries follow each five records. The first ones end a segment, and include a start offset.</summary>
+    private static async Task<StoredTopic> RetryAsync(TestCluster node)
+    {
+        const string name = "retried";
+        await using WalrusClient client = node[1].Connect();
+        await client.CreateTopicAsync(name, settings: new SettingsPatch { SegmentEntries = new(10) });
+        for (int round = 0; round < 2; round++)
+        {
+            await WalrusCli.RunAsync("groups", "seek", name, "failing", "end", "--addr", node.ClientAddress(1));
+            await client.PutBatchAsync(name, [.. Enumerable.Range(0, 5).Select(at => Encoding.UTF8.GetBytes($"{round}-{at}").AsMemory())]);
+            await foreach (Delivery job in client.ReceiveAsync(name, "failing"))
+            {
+                await job.RejectAsync();
+            }
+
+            await Wait.UntilAsync(async () => (await client.GroupAsync(name, "failing")).Partitions[0].Lag == 0);
+            (await client.RetryDeadLettersAsync(name, "failing")).Republished.ShouldBe(5);
+        }
+
+        StoredTopic topic = await ReadNativelyAsync(node, name);
+        topic.Committed.Select(static record => record.Offset).ShouldBe([0, 1, 2, 3, 4, 10, 11, 12, 13, 14]);
+        return topic with { Markers = [9, 19], IsRewritten = true };
+    }
+
     private static async Task<StoredTopic> ReadNativelyAsync(TestCluster node, string name)
     {
         await using WalrusClient client = node[1].Connect();
@@ -98,7 +122,7 @@ public sealed class WalrusTopicSet : IAsyncDisposable
         StoredTopic[] local = await Task.WhenAll(
         [
             WriteAsync(node, "plain", isTransactional: false), WriteAsync(node, "aborted"), TierAsync(node), WriteNativelyAsync(node),
-            CompactAsync(node, "compacted-plain", CompressionType.None, isTransactional: false),
+            RetryAsync(node), CompactAsync(node, "compacted-plain", CompressionType.None, isTransactional: false),
             .. Enum.GetValues<CompressionType>().Select(codec => CompactAsync(node, $"compacted-{codec}", codec)),
         ]);
         StoredTopic[][] others = await Task.WhenAll(MirrorAsync(node), RestoreAsync(node), PackAsync("lz4"));

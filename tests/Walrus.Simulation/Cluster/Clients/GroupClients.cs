@@ -26,6 +26,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
 
     public void Start()
     {
+        _clients.Add(GuardAsync(ConfigureAsync()));
         foreach (PartitionId partition in world.Partitions)
         {
             _clients.Add(GuardAsync(ConsumeAsync(partition)));
@@ -87,6 +88,22 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
         catch (Exception violation)
         {
             world.Loop.Fail(violation);
+        }
+    }
+
+    /// <summary>Every record must end with an acknowledgement, and soon. Until then, the group has the default retries.</summary>
+    private async Task ConfigureAsync()
+    {
+        QueueSettings eager = QueueSettings.None.With([new(QueueConfig.Backoff.Name, "0"), new(QueueConfig.DeliveryLimit.Name, "1000")]);
+        while (!_isStopped && world.Oracle.Metadata.Newest.Queues is var queues && queues.Of(Receiving.Value) != eager)
+        {
+            ConfigureQueue command = new(queues.Version, Receiving.Value, eager);
+            if (world.Any() is { } node)
+            {
+                await node.AskAsync(asked => asked.Proposer.ProposeAsync(command, CancellationToken.None), world.Clock, Patience);
+            }
+
+            await PauseAsync(150);
         }
     }
 

@@ -21,7 +21,8 @@ internal sealed class NodeKafka
         Queues = new QueueServices(node.View, services, data, node.Clock, node.Logs);
         KafkaGroupClient kafka = new(node.View, new(node.View, data.KafkaRelay, node.Clock));
         ConsumerGroupService groups = new(services, new(topics, data.Ends, data.Reader, data.Committed), Queues.Admin, kafka, node.View);
-        Mirrors = new MirrorService(node.View, services, data, new(node.View, data, kafka, Queues.Restorer, Queues.Shares, groups));
+        Mirrors =
+            new MirrorService(node.View, services, data, new(node.View, data, kafka, Queues.Restorer, Queues.Shares, groups), node.Clock);
         KafkaContext context = new(node.View, services, data, node.Clock, new KafkaOptions { CreatesTopics = false });
         Dispatcher = KafkaRequests.CreateDispatcher(
             context, Queues, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),

@@ -24,6 +24,7 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
     private readonly bool _isForced = world.Loop.Random.Chance(400);
     private readonly SimTarget _target = new(world, isFaulty: false);
     private readonly long[] _groupOffsets = new long[2];
+    private readonly Dictionary<int, long> _finalOffsets = [];
     private readonly List<(int Partition, Offset Offset)> _ordinary = [];
     private Task _clients = Task.CompletedTask;
     private int _keys;
@@ -175,17 +176,22 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
         }
     }
 
+    /// <summary>A slower mirror may lower an offset, but not after a promotion's write. No offset passes the source's.</summary>
     private Action<byte[]> CheckOffsets(MirrorOffsetsRequest request)
     {
-        long[] before = [.. _groupOffsets];
+        long[] before = [.. _groupOffsets.Select((_, number) => _finalOffsets.GetValueOrDefault(number))];
         return response =>
         {
             foreach ((int number, long offset) in JsonSerializer.Deserialize(response, MirrorJson.Default.MirrorOffsetsDocument)!.Offsets)
             {
                 Require(
-                    offset >= Math.Max(before[number], request.Offsets.GetValueOrDefault(number)) && offset <= _logs[number].GroupOffset,
+                    offset >= before[number] && offset <= _logs[number].GroupOffset,
                     "MirrorOffsets", $"the group moved from {before[number]} to {offset}, and is at {_logs[number].GroupOffset}.");
                 _groupOffsets[number] = Math.Max(_groupOffsets[number], offset);
+                if (request.IsFinal && !world.Plan.HasWrongClocks)
+                {
+                    _finalOffsets[number] = offset;
+                }
             }
         };
     }

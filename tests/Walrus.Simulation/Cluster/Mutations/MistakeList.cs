@@ -77,6 +77,8 @@ internal static class MistakeList
         new StoresNoDeliveryCounts(),
         new LosesDeadLetters(),
         new LosesRepublishedRecords(),
+        new RepublishesWithoutAStamp(),
+        new IgnoresAddedPartitions(),
         new StoresNoClosedLetters(),
         new StoresNoBackoff(),
         new DeliversAbortedRecords(),

@@ -2,6 +2,7 @@ using System.Buffers;
 using Walrus.Cluster;
 using Walrus.Cluster.Metadata;
 using Walrus.Cluster.Queues;
+using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -57,6 +58,39 @@ internal sealed class LosesRepublishedRecords() : QueueMistake(LetterOperator.Re
                 ? new(new AppendOutcome(AppendStatus.Acknowledged))
                 : Right.AppendAsync(partition, append);
     }
+}
+
+/// <summary>A retry's batch has no producer, and the response to its first append is lost.</summary>
+internal sealed class RepublishesWithoutAStamp() : QueueMistake(LetterOperator.RetriedOnce)
+{
+    public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Front(right);
+
+    private sealed class Front(IPartitionAppender right) : AppenderInFront(right)
+    {
+        private bool _hasLost;
+
+        public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append)
+        {
+            if (_hasLost || append.Batch.Bytes.Span.IndexOf("walrus-visible-only-to"u8) < 0)
+            {
+                return Right.AppendAsync(partition, append);
+            }
+
+            _hasLost = true;
+            using BatchFilter filter = new();
+            ArrayBufferWriter<byte> unstamped = new();
+            filter.Filter(append.Batch.Bytes.Span, static (in _) => true, unstamped);
+            ReadyBatch.TryTrust(unstamped.WrittenMemory, out ReadyBatch batch).ShouldBeTrue();
+            _ = Right.AppendAsync(partition, append with { Batch = batch }).AsTask();
+            return new(new AppendOutcome(AppendStatus.Unknown));
+        }
+    }
+}
+
+/// <summary>The topic's metadata does not say that it has gained partitions.</summary>
+internal sealed class IgnoresAddedPartitions() : QueueMistake(KeyOrderOracle.PredecessorsFinishFirst)
+{
+    public override bool CanShowIn(ClusterPlan plan) => !plan.HasGroups && QueueWorkload.MovesKeys(plan);
 }
 
 internal sealed class StoresNoClosedLetters() : QueueMistake(LetterOperator.ClosedStaysClosed)

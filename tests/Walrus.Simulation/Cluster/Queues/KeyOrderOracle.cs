@@ -17,9 +17,23 @@ internal static class KeyOrderOracle
         .Select(static same => same.OrderBy(static record => record.Offset).ToArray());
 
     /// <summary>Checks the deliveries of a drained topic.</summary>
-    public static void Check(QueueOracle oracle, IReadOnlyDictionary<QueueRecord, Entry> log, Func<QueueRecord, bool> hasLetter)
+    public static void Check(QueueOracle oracle, IReadOnlyDictionary<QueueRecord, Entry> log, Func<QueueRecord, bool> hasLetter) =>
+        Check(oracle, ByKey(log), hasLetter);
+
+    /// <summary>Checks the records whose values are <paramref name="acknowledged"/>. One producer has written those in turn.</summary>
+    public static void CheckAcrossPartitions(
+        QueueOracle oracle, IReadOnlyDictionary<QueueRecord, Entry> log, List<byte> acknowledged, Func<QueueRecord, bool> hasLetter)
     {
-        foreach ((QueueRecord earlier, QueueRecord later) in ByKey(log).SelectMany(static same => same.Zip(same.Skip(1))))
+        IEnumerable<QueueRecord[]> keys = log
+            .Where(one => one.Value is { Key: not null, Headers: [] } && acknowledged.Contains(one.Value.Value.Span[0]))
+            .GroupBy(static one => one.Value.Key!.Value.Span[0])
+            .Select(static same => same.OrderBy(static one => one.Value.Value.Span[0]).Select(static one => one.Key).ToArray());
+        Check(oracle, keys, hasLetter);
+    }
+
+    private static void Check(QueueOracle oracle, IEnumerable<QueueRecord[]> keys, Func<QueueRecord, bool> hasLetter)
+    {
+        foreach ((QueueRecord earlier, QueueRecord later) in keys.SelectMany(static same => same.Zip(same.Skip(1))))
         {
             if (oracle.HistoryOf(later).Deliveries is not [var first, ..])
             {

@@ -10,12 +10,15 @@ internal sealed class LetterOperator(ClusterWorld world, TopicName topic)
 {
     public const string ClosedStaysClosed = nameof(ClosedStaysClosed);
     public const string RetriedOrDiscarded = nameof(RetriedOrDiscarded);
+    public const string RetriedOnce = nameof(RetriedOnce);
+    public const string OthersSeeNoRetry = nameof(OthersSeeNoRetry);
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private static readonly string Group = QueueConsumer.Group.Value;
 
     private readonly HashSet<DeadLetterId> _confirmed = [];
     private readonly HashSet<DeadLetterId> _mayBeDiscarded = [];
+    private readonly HashSet<DeadLetterId> _mayBeRetried = [];
 
     /// <summary>Lists the open letters, and closes a few of them.</summary>
     public async Task RepairSomeAsync()
@@ -41,14 +44,22 @@ internal sealed class LetterOperator(ClusterWorld world, TopicName topic)
         }
         else
         {
+            // Two operators ask at once, usually through different nodes.
+            _mayBeRetried.UnionWith(chosen);
             RetryDeadLettersRequest request = new(topic.Value, Group) { Filter = filter };
-            isConfirmed = await AskAsync(node => node.Kafka.Queues.Letters.RetryAsync(topic, request, Allow))
-                is { Until: null, Missing: 0 };
+            DeadLetterRetryDocument?[] results = await Task.WhenAll(
+                Enumerable.Range(0, 2).Select(_ => AskAsync(node => node.Kafka.Queues.Letters.RetryAsync(topic, request, Allow))));
+            long counted = results.Sum(static result => result?.Republished ?? 0);
+            QueueOracle.Demand(counted <= chosen.Length, RetriedOnce, $"{chosen.Length} letters were counted {counted} times.");
+            isConfirmed = Array.Exists(results, static result => result is { Until: null, Missing: 0 });
         }
 
         world.Trace?.Note("operator", $"closing {string.Join(' ', chosen)}: {isConfirmed}");
         _confirmed.UnionWith(isConfirmed ? chosen : []);
     }
+
+    public void CheckSeenByOthers(IEnumerable<Entry> records) =>
+        QueueOracle.Demand(records.All(static record => record.Headers is []), OthersSeeNoRetry, $"A reader of {topic} gets a retry.");
 
     /// <summary>Checks that each letter that is no longer open was discarded or republished. Returns false if that is unknown.</summary>
     /// <param name="letters">The values of the queue's letters, read before this call.</param>
@@ -68,6 +79,13 @@ internal sealed class LetterOperator(ClusterWorld world, TopicName topic)
                 byValue[retried.Key].Count() > retried.Count(),
                 RetriedOrDiscarded,
                 $"The letters {string.Join(' ', retried)} are closed, but the topic has only {byValue[retried.Key].Count()} such records.");
+        }
+
+        foreach (IGrouping<byte, Entry> job in byValue)
+        {
+            int copies = job.Count(static record => record.Headers is not []);
+            int retries = _mayBeRetried.Count(id => letters.TryGetValue(id, out byte value) && value == job.Key);
+            QueueOracle.Demand(copies <= retries, RetriedOnce, $"Job {job.Key} has {copies} copies after {retries} retries.");
         }
 
         return true;

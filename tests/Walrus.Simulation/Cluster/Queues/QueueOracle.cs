@@ -17,6 +17,7 @@ internal sealed class QueueOracle(ClusterWorld world)
     public const string AcceptedOrArchived = nameof(AcceptedOrArchived);
     public const string OnlyCommittedDelivered = nameof(OnlyCommittedDelivered);
     public const string AcceptIsFinal = nameof(AcceptIsFinal);
+    public const string OneLetterPerRecord = nameof(OneLetterPerRecord);
     public const string SessionOutlivesRequests = nameof(SessionOutlivesRequests);
     public const string RolloverKeepsLocks = nameof(RolloverKeepsLocks);
 

@@ -19,6 +19,7 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
 
     private readonly QueueOracle _oracle = new(world);
     private readonly LetterOperator _operator = new(world, Jobs);
+    private readonly List<byte> _acknowledged = [];
     private TopicMetadata[] _topics = [];
     private Task _operating = Task.CompletedTask;
     private bool _isDraining;
@@ -34,6 +35,11 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
     private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
 
     private bool OrdersByKey => world.Plan.Features!.KeyOrder;
+
+    /// <summary>Each key has records in both partitions, as after the addition of one. Their order comes from the nodes' clocks.</summary>
+    private bool HasMovedKeys => MovesKeys(world.Plan);
+
+    public static bool MovesKeys(ClusterPlan plan) => plan is { Features.KeyOrder: true, HasWrongClocks: false } && plan.Seed % 3 == 0;
 
     public void Start()
     {
@@ -77,7 +83,7 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
 
         _isStopped = true;
         await _consuming;
-        if (OrdersByKey && await ReadAsync(_topics[0]) is { } log)
+        if (OrdersByKey && !HasMovedKeys && await ReadAsync(_topics[0], group: null) is { } log)
         {
             await new HeldKeyCheck(world, _topics[0], log).RunAsync();
         }
@@ -108,9 +114,10 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
         for (int number = 0; number < records; number++)
         {
             ReadOnlySequence<byte> value = new([(byte)number]);
-            _ = await AskAsync(node => OrdersByKey
+            RoutedAppend? append = await AskAsync(node => OrdersByKey
                 ? AppendWithKeyAsync(node, value.First)
                 : node.Data.Router.AppendAsync(_topics[0].PartitionId(value.FirstSpan[0] % 2), value));
+            _acknowledged.AddRange(append is { Outcome: RoutingOutcome.Acknowledged } ? [(byte)number] : []);
             await PauseAsync(150);
         }
     }
@@ -137,6 +144,13 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
             [QueueConfig.CopiesRecords.Name] = "true",
             [QueueConfig.Order.Name] = OrdersByKey ? "key" : null,
         };
+        if (HasMovedKeys && world.Mistake is not IgnoresAddedPartitions)
+        {
+            string now = $"{world.Clock.GetUtcNow().ToUnixTimeMilliseconds()}";
+            await world.ConfigureAsync(
+                Jobs, before => before with { Extra = before.Extra.With(ExtraTopicSettings.PartitionsAdded, now)! }, DrainTimeout);
+        }
+
         await ConfigureAsync(BackoffConsumer.Group, BackoffConsumer.Configs);
         await ConfigureAsync(QueueConsumer.Group.Value, configs);
         BackoffConsumer sleeper = new(world, _topics[0].Id);
@@ -195,6 +209,12 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
         Dictionary<DeadLetterId, byte> letters = all
             .Where(static one => DeadLetterFormat.SourceOf(one.Value, Jobs, QueueConsumer.Group.Value) is not null)
             .ToDictionary(static one => new DeadLetterId(one.Key.Partition.Number.Value, one.Key.Offset), one => one.Value.Value.Span[0]);
+        if (await ReadAsync(_topics[0], group: null) is not { } visible)
+        {
+            return $"{Jobs} cannot be read.";
+        }
+
+        _operator.CheckSeenByOthers(visible.Values);
         bool isChecked = await _operator.TryCheckAsync(letters, async () => (await ReadAsync(_topics[0]))?.Values);
         return isChecked ? "" : "The open letters cannot be listed.";
     }
@@ -221,6 +241,11 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
 
             ILookup<(int, Offset)?, Entry> copies =
                 letters.Values.ToLookup(letter => ((int, Offset)?)DeadLetterFormat.SourceOf(letter, topic.Name, QueueConsumer.Group.Value));
+            foreach (var same in copies.Where(one => one.Key is not null && world.Plan.Level >= FormatLevel.Six))
+            {
+                QueueOracle.Demand(same.Count() == 1, QueueOracle.OneLetterPerRecord, $"{same.Key} of {topic.Name} has several letters.");
+            }
+
             foreach (QueueRecord record in log.Keys.Where(_oracle.IsAccepted))
             {
                 QueueOracle.Demand(
@@ -240,20 +265,30 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
                 KeyOrderOracle.Check(_oracle, log, HasLetter);
             }
 
+            if (HasMovedKeys && topic.Name == Jobs)
+            {
+                KeyOrderOracle.CheckAcrossPartitions(_oracle, log, _acknowledged, HasLetter);
+            }
+
             bool HasLetter(QueueRecord record) => copies.Contains((record.Partition.Number.Value, new Offset(record.Offset)));
         }
 
         return "";
     }
 
-    private async Task<Dictionary<QueueRecord, Entry>?> ReadAsync(TopicMetadata topic)
+    private Task<Dictionary<QueueRecord, Entry>?> ReadAsync(TopicMetadata topic) => ReadAsync(topic, QueueConsumer.Group.Value);
+
+    /// <summary>Reads as the queue of a group does, or as any other reader.</summary>
+    private async Task<Dictionary<QueueRecord, Entry>?> ReadAsync(TopicMetadata topic, string? group)
     {
         Dictionary<QueueRecord, Entry> log = [];
         foreach (PartitionId partition in Enumerable.Range(0, topic.Partitions.Length).Select(topic.PartitionId))
         {
             Offset next = Newest.FindPartition(partition)!.Start;
             PartitionRead? read;
-            while ((read = await AskAsync(node => node.Data.Committed.ReadAsync(partition, next, 100_000, CancellationToken.None)))
+            while ((read = await AskAsync(node => group is null
+                ? node.Data.Committed.ReadAsync(partition, next, 100_000, CancellationToken.None)
+                : node.Data.Committed.ReadForAsync(group, partition, next, 100_000, CancellationToken.None)))
                 is { Entries: [_, ..] entries })
             {
                 next = entries[^1].Offset.Next;

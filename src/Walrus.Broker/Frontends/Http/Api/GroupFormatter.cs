@@ -1,4 +1,5 @@
 using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Services;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Http.Api;
@@ -50,7 +51,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
     private static bool NearsRetention(GroupSample group) => group is { Lag: > 0, Unfinished.NearsRetention: true };
 
     private string? LetterTopicOf(GroupSample group) =>
-        group.Key.IsKafka ? null : sample.State.Queues.Of(group.Key.Name).DeadLetterTopic?.Value;
+        group.Key.IsKafka ? null : LetterTopics.Find(sample.State, group.Key.Name)?.Value;
 
     private string TopicOf(GroupSample group) => sample.State.FindTopic(group.Key.Topic)!.Name.Value;
 

@@ -13,6 +13,7 @@ internal static class LetterQuery
             Reason = call.Parameter("reason"),
             Pattern = call.Parameter("pattern"),
             Key = call.Parameter("key"),
+            Headers = HeaderOf(call),
             FromTime = NumberOf(call, "from_time"),
             ToTime = NumberOf(call, "to_time"),
         };
@@ -24,6 +25,13 @@ internal static class LetterQuery
         long[]? until = call.Parameter("until")?.Split(',').Select(static text => Parse("until", text)).ToArray();
         return new ListDeadLettersRequest(topic, group, filter, call.Number("limit", 100, 0, int.MaxValue), until);
     }
+
+    private static Dictionary<string, string>? HeaderOf(ApiCall call) => call.Parameter("header")?.Split('=', 2) switch
+    {
+        null => null,
+        [{ Length: > 0 } name, var value] => new(StringComparer.Ordinal) { [name] = value },
+        _ => throw new ApiException(400, "'header' must have a name and a value, as in tenant=acme"),
+    };
 
     private static long? NumberOf(ApiCall call, string name) => call.Parameter(name) is { } text ? Parse(name, text) : null;
 

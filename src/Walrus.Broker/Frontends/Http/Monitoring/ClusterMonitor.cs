@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
+using Walrus.Cluster;
 using Walrus.Cluster.Metadata;
 using Walrus.Protocol;
 
@@ -95,7 +96,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         Dictionary<NodeId, NodeStats> nodes = live.Zip(told).Where(static node => node.Second is not null)
             .ToDictionary(static node => node.First, static node => node.Second!);
         ClusterSample sample = ClusterSample.Of(time.GetUtcNow(), runtime.View.State, nodes, _last);
-        if (state.HasTransactions())
+        if (CommittedReader.MayHide(state))
         {
             await sample.DiscountHiddenAsync(runtime.Data.Committed);
         }

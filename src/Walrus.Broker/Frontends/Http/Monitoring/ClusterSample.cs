@@ -145,7 +145,7 @@ internal sealed class ClusterSample
     {
         GroupSample[] groups = await Task.WhenAll(Groups.Select(async group => new GroupSample(
             group.Key, group.Members,
-            [.. await Task.WhenAll(group.Partitions.Select(partition => DiscountAsync(group.Key.Topic, partition)))])
+            [.. await Task.WhenAll(group.Partitions.Select(partition => DiscountAsync(group, partition)))])
         {
             OpenLetters = group.OpenLetters,
             OldestLetterTime = group.OldestLetterTime,
@@ -153,10 +153,11 @@ internal sealed class ClusterSample
         }));
         Groups = [.. groups.OrderByDescending(static group => group.Lag)];
 
-        async Task<PartitionLag> DiscountAsync(TopicId topic, PartitionLag at)
+        async Task<PartitionLag> DiscountAsync(GroupSample group, PartitionLag at)
         {
-            PartitionId id = new(topic, new PartitionNumber(at.Partition));
-            Offset next = await reader.SkipHiddenAsync(id, new Offset(at.Position), new Offset(at.End));
+            PartitionId id = new(group.Key.Topic, new PartitionNumber(at.Partition));
+            string? queue = group.Key.IsKafka ? null : group.Key.Name;
+            Offset next = await reader.SkipHiddenAsync(id, new Offset(at.Position), new Offset(at.End), queue);
             return at with { Lag = Math.Min(at.Lag, at.End - next.Value) };
         }
     }

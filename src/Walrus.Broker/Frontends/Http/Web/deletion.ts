@@ -18,7 +18,7 @@ export function deletionWarnings(topic: Topic, readers: Groups | undefined, writ
     if (topic.dead_letter_groups) {
         warnings.push(
             `This is the dead-letter topic of ${count(topic.dead_letter_groups, "group")}. ` +
-                "The letters can no longer be retried, and a queue without its dead-letter topic stops once records fail.",
+                "The letters can no longer be retried. Unless the topic has its default name, a queue stops once records fail.",
         );
     } else if (topic.name.endsWith(".dead") && topic.entries > 0) {
         warnings.push("This topic has the name of a dead-letter topic. Its records can no longer be retried.");

@@ -14,6 +14,8 @@ export interface LetterFilter {
     reason?: string;
     pattern?: string;
     key?: string;
+    /** As `name=value`. */
+    header?: string;
     from_time?: number;
     to_time?: number;
 }
@@ -21,6 +23,7 @@ export interface Letter {
     id: LetterId;
     time: number;
     reason: string;
+    error_type?: string;
     delivery_count: number;
     source_partition: number;
     source_offset: number | null;
@@ -62,11 +65,22 @@ export interface RetryResult {
 
 export const lettersPath = ({ topic, group }: QueueName): string[] => ["topics", topic, "groups", group, "letters"];
 
+/** Converts a filter to the form of an admin request. */
+function requestOf({ header, ...filter }: LetterFilter): object {
+    if (header === undefined) {
+        return filter;
+    }
+
+    const [name = "", ...value] = header.split("=");
+    return { ...filter, headers: { [name]: value.join("=") } };
+}
+
 /** Retries the letters in as many requests as that takes. */
 export async function retryLetters(queue: QueueName, { filter, until }: LetterChoice): Promise<RetryResult> {
     let total: RetryResult = { republished: 0, missing: 0, until };
     while (total.until) {
-        const step: RetryResult = await admin<RetryResult>("retry-dead-letters", { ...queue, filter, until: total.until });
+        const body: object = { ...queue, filter: requestOf(filter), until: total.until };
+        const step: RetryResult = await admin<RetryResult>("retry-dead-letters", body);
         total = { ...step, republished: total.republished + step.republished, missing: total.missing + step.missing };
     }
 
@@ -78,7 +92,7 @@ export async function discardLetters(queue: QueueName, choice: LetterChoice): Pr
     let total = 0;
     let until: number[] | null = choice.until;
     while (until) {
-        const body: object = { ...queue, filter: choice.filter, until };
+        const body: object = { ...queue, filter: requestOf(choice.filter), until };
         const step = await admin<{ discarded: number; until: number[] | null }>("discard-dead-letters", body);
         total += step.discarded;
         until = step.until;

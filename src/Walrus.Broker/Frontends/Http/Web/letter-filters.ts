@@ -8,7 +8,7 @@ export type Criteria = Omit<LetterFilter, "letters">;
 /** Reads the filter from a URL. */
 export function criteriaOf(query: URLSearchParams): Criteria {
     const criteria: Criteria = {};
-    for (const name of ["reason", "pattern", "key"] as const) {
+    for (const name of ["reason", "pattern", "key", "header"] as const) {
         if (query.get(name)) {
             criteria[name] = query.get(name)!;
         }
@@ -25,7 +25,8 @@ export function criteriaOf(query: URLSearchParams): Criteria {
 
 /** The filter's form. `apply` receives the new URL parameters. */
 export function criteriaForm(criteria: Criteria, apply: (query: Record<string, string>) => void): Piece {
-    const text = (name: "reason" | "key"): Piece => h("input", { name, type: "search", spellcheck: "false", value: criteria[name] ?? "" });
+    const text = (name: "reason" | "key" | "header"): Piece =>
+        h("input", { name, type: "search", spellcheck: "false", value: criteria[name] ?? "" });
     const moment = (name: "from_time" | "to_time"): Piece => {
         const at = criteria[name];
         const isValid = at !== undefined && !Number.isNaN(new Date(at).getTime());
@@ -36,13 +37,15 @@ export function criteriaForm(criteria: Criteria, apply: (query: Record<string, s
         const values = new FormData(event.target as HTMLFormElement);
         const typed = (name: string): string => String(values.get(name));
         const unixTime = (name: string): string => (typed(name) === "" ? "" : String(new Date(typed(name)).getTime()));
-        apply({ reason: typed("reason").trim(), key: typed("key"), from_time: unixTime("from_time"), to_time: unixTime("to_time") });
+        const times = { from_time: unixTime("from_time"), to_time: unixTime("to_time") };
+        apply({ reason: typed("reason").trim(), key: typed("key"), header: typed("header"), ...times });
     };
     return h(
         "form",
         { class: "controls", key: "filter", onsubmit: submit },
         field("Reason contains", text("reason")),
         field("Key", text("key")),
+        field("Header (name=value)", text("header")),
         field("From", moment("from_time")),
         field("Before", moment("to_time")),
         h("button", { type: "submit" }, "Filter"),

@@ -120,7 +120,7 @@ export class LettersPage implements Page {
             ["Time", "nowrap", letter => link(recordLink(topic, letter.id.partition, letter.id.offset), null, time(letter.time))],
             ["Key", "name", letter => previewOf(letter.key)],
             ["Value", "name wide", letter => (letter.has_copy ? previewOf(letter.value) : "not copied")],
-            ["Reason", "name", letter => letter.reason],
+            ["Reason", "name", letter => (letter.error_type ? `${letter.reason} (${letter.error_type})` : letter.reason)],
             ["Deliveries", "number wide", letter => letter.delivery_count],
         ];
         if (mayChange(this.frame.session, "topic write", "group read")) {

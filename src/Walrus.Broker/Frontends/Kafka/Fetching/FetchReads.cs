@@ -244,9 +244,14 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         Collect(partition);
         return true;
 
-        ValueTask<PartitionRead> Read() => context.Services.Fetch.ReadBatchesAsync(
-            id, from, bytesMax, areStored: call.Header.Version >= ZstdFrom, _request.IsReadCommitted ? tail.HighWatermark : null,
-            call.Left);
+        ValueTask<PartitionRead> Read()
+        {
+            bool areStored = call.Header.Version >= ZstdFrom;
+            Offset? stableBelow = _request.IsReadCommitted ? tail.HighWatermark : null;
+            return call.Client.IsMirror
+                ? context.Services.Fetch.ReadBatchesAsync(id, from, bytesMax, areStored, stableBelow, call.Left)
+                : context.Services.Fetch.ReadVisibleBatchesAsync(id, from, bytesMax, areStored, stableBelow, call.Left);
+        }
     }
 
     /// <summary>Applies the partition's finished read, and adds the partition to the totals.</summary>

@@ -50,6 +50,11 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
         }
 
+        if (kind == CommitKind.Mirror && !FollowsSource(request))
+        {
+            return CoordinatorErrors.Reject(request, KafkaError.TopicAuthorizationFailed);
+        }
+
         return await _audit.AskAsync(
             isReset ? "set the offsets of" : null,
             request.Group,
@@ -59,6 +64,10 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
 
         OffsetCommitResponse Answer(KafkaError error) => new(commit.Results(error));
     }
+
+    /// <summary>A running mirror's commit can arrive after that of a promotion.</summary>
+    private bool FollowsSource(OffsetCommitRequest request) => request.Topics.All(topic =>
+        context.View.State.FindTopic(new TopicName(topic.Topic))?.FollowsSourceAt(context.Time.GetUtcNow()) == true);
 
     private async Task<IKafkaResponse> StageAsync(TxnOffsetCommitRequest request, KafkaCall call)
     {

@@ -16,15 +16,20 @@ internal sealed class FetchCommands(FetchService fetch) : ICommandHandler
         RequestKind.Fetch => Reply.OfAsync(fetch.ReadEntryAsync(PositionOf(request)), static found =>
             found.Entry is { } entry ? Reply.Fetched(entry.Offset.Next - found.Base, entry.Value) : Reply.Empty),
         RequestKind.Read => ReadAsync(
-            PositionOf(request), Math.Min(request.BytesMax, PortableSegment.PieceBytesMax), request.SkipsHidden, request.ReadsUncommitted),
+            PositionOf(request),
+            Math.Min(request.BytesMax, PortableSegment.PieceBytesMax),
+            request.SkipsHidden,
+            request.ReadsUncommitted,
+            request.ReadsRetries),
         _ => throw new UnreachableException(),
     };
 
     private static SegmentPosition PositionOf(in Request request) =>
         new(request.Topic, request.TopicId, request.Partition, request.Segment, request.Index);
 
-    private async ValueTask<Reply> ReadAsync(SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted) =>
-        await fetch.ReadBatchesAsync(at, bytesMax, skipsHidden, readsUncommitted) switch
+    private async ValueTask<Reply> ReadAsync(
+        SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted, bool readsRetries) =>
+        await fetch.ReadBatchesAsync(at, bytesMax, skipsHidden, readsUncommitted, readsRetries) switch
         {
             { Error: { } error } => Reply.Of(error),
             { Value: (var origin, { } read) } =>
