@@ -34,4 +34,12 @@ internal sealed class ReleasedProgram(string folder)
         (await program.WaitForExitAsync()).ShouldBe(0, program.Errors.Text);
         return program.Output.Text;
     }
+
+    /// <summary>Like <see cref="RunAsync"/>, but expects a failure, and returns the error output.</summary>
+    public async Task<string> FailAsync(TestCluster cluster, params string[] arguments)
+    {
+        await using ChildProcess program = ChildProcess.Start("dotnet", [Assembly, cluster.ClientAddress(1), .. arguments], folder);
+        (await program.WaitForExitAsync()).ShouldNotBe(0, program.Output.Text);
+        return program.Errors.Text;
+    }
 }
