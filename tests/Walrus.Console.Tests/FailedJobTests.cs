@@ -48,9 +48,10 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SubmitAsync("Retry", ("value", """{"total":7}"""));
 
         await visitor.SeesAsync("0 open dead letters");
-        Delivery repaired = (await ReceiveAsync()).ShouldHaveSingleItem();
-        repaired.Data.Text.ShouldBe("""{"total":7}""");
-        repaired.Data.Key!.Value.ToArray().ShouldBe("order-1"u8.ToArray());
+        await using WalrusConnection walrus = new(_broker.Address);
+        QueueRecord<string> repaired = await walrus.Consumer.ReceiveAsync<string>("jobs", "workers").FirstAsync();
+        repaired.Value.ShouldBe("""{"total":7}""");
+        repaired.Key.ShouldBe("order-1");
     }
 
     [Fact]
