@@ -112,12 +112,22 @@ internal sealed class SealedReplicas(
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)
     {
-        if (damage is not StoreCorruptException || catalog.FindReplica(segment) is not { } copy || !copy.TryMarkDamaged(damage))
+        if (damage is not StoreCorruptException || catalog.FindReplica(segment) is not { Damage: null } copy)
         {
             return;
         }
 
-        copy.IsLastResort = catalog.FindSegment(segment)?.Replicas.Count == 1;
+        // This precedes the mark, so that no concurrent read finds a segment's only replica out of service.
+        if (catalog.FindSegment(segment)?.Replicas.Count == 1)
+        {
+            copy.IsLastResort = true;
+        }
+
+        if (!copy.TryMarkDamaged(damage))
+        {
+            return;
+        }
+
         _damaged[segment] = true;
         meter.Found();
         if (copy.IsLastResort)
