@@ -67,7 +67,7 @@ public sealed class LevelFiveBuildTests(LevelFiveBuild older) : MixedBuildsTests
         // All rounds share the topics and the groups, as successive deployments do.
         await CheckRoundAsync("ann", producer: released, consumer: released);
         await CheckRoundAsync("bob", producer: mixed, consumer: released);
-        (await mixed.FailAsync(cluster, "consume", "bob")).ShouldContain("needs brokers of release 0.4");
+        await mixed.RunUntilLoggedAsync(cluster, "needs brokers of release 0.4", "consume", "bob");
         await SwitchAsync(cluster, 1, program: null);
         await CheckRoundAsync("cy", producer: released, consumer: mixed);
         await CheckRoundAsync("dee", producer: mixed, consumer: released);

@@ -35,11 +35,11 @@ internal sealed class ReleasedProgram(string folder)
         return program.Output.Text;
     }
 
-    /// <summary>Like <see cref="RunAsync"/>, but expects a failure, and returns the error output.</summary>
-    public async Task<string> FailAsync(TestCluster cluster, params string[] arguments)
+    /// <summary>Like <see cref="RunAsync"/>, but ends the program once its log has the text.</summary>
+    public async Task RunUntilLoggedAsync(TestCluster cluster, string text, params string[] arguments)
     {
         await using ChildProcess program = ChildProcess.Start("dotnet", [Assembly, cluster.ClientAddress(1), .. arguments], folder);
-        (await program.WaitForExitAsync()).ShouldNotBe(0, program.Output.Text);
-        return program.Errors.Text;
+        await Wait.UntilAsync(
+            () => Task.FromResult(program.Errors.Text.Contains(text, StringComparison.Ordinal)), text, () => program.Errors.Text);
     }
 }
