@@ -8,8 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Claims the letters of one retry request. The coordinator of the letter group takes each letter once, whoever asks, and
-/// <see cref="LetterRepublisher"/> then writes its job. Not thread-safe.
+/// Marks the dead letters of one request for a retry. Their coordinator accepts only the first mark of each, even from concurrent
+/// requests. <see cref="LetterRepublisher"/> then appends the job to its topic. Not thread-safe.
 /// </summary>
 internal sealed class LetterRetry(
     LetterScan scan, RetryDeadLettersRequest request, ClosedLetterStore store, RecordMover mover, CommittedEnds ends)
