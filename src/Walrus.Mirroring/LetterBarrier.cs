@@ -6,7 +6,7 @@ namespace Walrus.Mirroring;
 /// Delays a queue's progress until the target has the records that the progress relies on. A failed job relies on its dead letter, and
 /// a retried letter on the job's copy. Otherwise, a forced promotion would leave a job in neither topic. Not thread-safe.
 /// </summary>
-internal sealed class LetterBarrier(MirrorContext context)
+internal sealed class LetterBarrier(MirrorContext context, bool awaitsAbsentTopics)
 {
     private const int TopicsPerRequest = 1_000;
 
@@ -41,7 +41,7 @@ internal sealed class LetterBarrier(MirrorContext context)
         [
             .. from gate in gates
                where gate.Value.Missing is not null && (isFinal || context.Time.GetElapsedTime(gate.Value.Since) > WaitMax)
-               select $"{gate.Key}: its offsets wait for topic {gate.Value.Missing}, whose copy is behind: check that topic's mirror",
+               select $"{gate.Key}: its offsets wait for topic {gate.Value.Missing}, whose copy is missing or behind: mirror it too",
         ];
         return (groups, problems);
     }
@@ -68,9 +68,9 @@ internal sealed class LetterBarrier(MirrorContext context)
                 copies[topic.Topic] = topic;
             }
 
-            if (Array.FindAll(some, IsMirrored) is [_, ..] mirrored)
+            if (Array.FindAll(some, IsAwaited) is [_, ..] awaited)
             {
-                SourceCluster source = await context.Source.DescribeAsync(mirrored, cancellationToken);
+                SourceCluster source = await context.Source.DescribeAsync(awaited, cancellationToken);
                 sources.AddRange(source.Topics);
             }
         }
@@ -82,11 +82,11 @@ internal sealed class LetterBarrier(MirrorContext context)
         }
 
         // Another process may mirror the topic.
-        bool IsMirrored(string name) => copies.TryGetValue(name, out MirrorTopicDocument? copy)
+        bool IsAwaited(string name) => copies.TryGetValue(name, out MirrorTopicDocument? copy)
             ? copy is { Source: not null, PromotedEnd: null }
-            : TopicPatterns.Match(context.Patterns, name);
+            : awaitsAbsentTopics || TopicPatterns.Match(context.Patterns, name);
 
-        bool HasCopied(SourceTopic topic) => !IsMirrored(topic.Name) || topic.Partitions.Index().All(partition =>
+        bool HasCopied(SourceTopic topic) => !IsAwaited(topic.Name) || topic.Partitions.Index().All(partition =>
             partition.Item?.End <= (copies.GetValueOrDefault(topic.Name)?.Ends.ElementAtOrDefault(partition.Index) ?? 0));
     }
 

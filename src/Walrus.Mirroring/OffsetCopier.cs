@@ -6,7 +6,9 @@ namespace Walrus.Mirroring;
 /// Copies the lowest unfinished offset of each group and cursor, but never past the target's end offsets. Only a promotion copies a
 /// queue's exact state. Not thread-safe.
 /// </summary>
-internal sealed class OffsetCopier(MirrorContext context)
+/// <param name="context">The clusters.</param>
+/// <param name="awaitsAbsentTopics">Whether a queue also waits for dead letters that nobody mirrors. A promotion names that loss.</param>
+internal sealed class OffsetCopier(MirrorContext context, bool awaitsAbsentTopics = false)
 {
     /// <summary>The estimated size at which a request is split.</summary>
     private const int RequestBytes = 256 * 1024;
@@ -14,7 +16,7 @@ internal sealed class OffsetCopier(MirrorContext context)
     /// <summary>Unchanged offsets are committed again after this time, so that they do not expire on the target.</summary>
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromHours(1);
 
-    private readonly LetterBarrier _barrier = new(context);
+    private readonly LetterBarrier _barrier = new(context, awaitsAbsentTopics);
     private Dictionary<(string Group, ReaderKind Kind, long Topic, int First), (MirrorOffsetsRequest Request, long Time)> _committed = [];
 
     /// <summary>

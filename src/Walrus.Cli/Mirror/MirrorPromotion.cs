@@ -47,7 +47,6 @@ internal static class MirrorPromotion
         if (result.Promoted.Count > 0)
         {
             session.Warn("the source was not contacted: its last records may be missing, and transactions may be incomplete");
-            session.Warn("a queue's failed jobs are here only if its dead-letter topic is mirrored and promoted too");
         }
 
         return Report(session, result);

@@ -14,7 +14,7 @@ internal sealed class MirrorRun(MirrorSession session)
 
     private readonly MirrorContext _context = session.Context;
     private readonly RecordCopier _records = new(session.Context);
-    private readonly OffsetCopier _offsets = new(session.Context);
+    private readonly OffsetCopier _offsets = new(session.Context, awaitsAbsentTopics: true);
     private readonly GroupConfigCopier _configs = new(session.Context);
     private readonly Queue<(MirrorProgress Progress, long Bytes)> _samples = new();
     private string? _shown;

@@ -43,13 +43,15 @@ public sealed class QueueCopyTests
         (await ReceiveOffsetsAsync(target)).ShouldBe([0, 1, 2]);
     }
 
-    [Fact]
-    public async Task ForcedPromotion_WithoutTheLetterOfAFailedJob_RepeatsTheJob()
+    [Theory]
+    [InlineData("*")]
+    [InlineData(Jobs.Topic)]
+    public async Task ForcedPromotion_WithoutTheLetterOfAFailedJob_RepeatsTheJob(string mirrored)
     {
         await using MirrorSites sites = await StartAsync();
         await using WalrusClient target = Jobs.Connect(sites.Target.Address);
         await AdministerAsync(sites.Source, $"groups create-queue jobs {Jobs.Group}\nput jobs a");
-        await sites.CatchUpAsync();
+        await sites.CatchUpAsync(mirrored);
         await RejectJobAsync(sites);
 
         await MirrorTwiceAsync(sites, Jobs.Topic);
