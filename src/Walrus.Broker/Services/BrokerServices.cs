@@ -46,7 +46,7 @@ internal sealed class BrokerServices
             Mismatches = node.Mismatches,
         };
         Admin = new ClusterAdminService(
-            view, Log.Metadata, node.Census, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
+            view, lookup, Log.Metadata, node.Census, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
         Restore = new RestoreService(

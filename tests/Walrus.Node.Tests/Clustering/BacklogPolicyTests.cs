@@ -189,6 +189,19 @@ public sealed class BacklogPolicyTests
         NeededOf(3).ShouldBe(3);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Removal_OfAFollowerBeforeOrDuringAFailover_WaitsForTheSeal(bool hasBegun)
+    {
+        Scene scene = Arrange(3, On(1, 2, 3));
+        scene.Does(hasBegun ? new BeginSeal(Partition(1), Segment(3), scene.Chain(1).Last.Epoch, Life(2)) : Register(1, incarnation: 2));
+        _state = scene.State;
+        Drain(3);
+
+        NeededOf(3).ShouldBe(1);
+    }
+
     [Fact]
     public void Unavailable_NeighbouringLostSegments_FormOneRangeWithoutRepairs()
     {
@@ -249,7 +262,7 @@ public sealed class BacklogPolicyTests
     }
 
     /// <summary>Creates one partition with two sealed segments of ten records, and an open one. All nodes vote and lack nothing.</summary>
-    private void Arrange(int nodes, SegmentAssignment replicas)
+    private Scene Arrange(int nodes, SegmentAssignment replicas)
     {
         Scene scene = Of(nodes);
         scene.Does(Create("orders", replicas));
@@ -261,6 +274,8 @@ public sealed class BacklogPolicyTests
         {
             Report(node);
         }
+
+        return scene;
     }
 
     private void Report(int node, params SegmentId[] missing) => _reports[new NodeId(node)] =

@@ -130,6 +130,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_400_872)] // The check expected a record to return although its accept had an unknown outcome.
     [InlineData(200_402_443)] // A reassigned partition returned to a node with a slow disk, and failed over again.
     [InlineData(260_000_257)] // While a node rejoined after the loss of its disk, one wrong clock set a segment's arrival time.
+    [InlineData(261_001_838)] // A removal ended during a failover that needed the node's replica.
     [Trait("Run", "long")]
     [Trait("Gate", "yes")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>

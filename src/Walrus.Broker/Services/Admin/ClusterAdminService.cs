@@ -10,6 +10,7 @@ namespace Walrus.Broker.Services;
 /// <summary>Drains and removes nodes, raises the format level and changes the topic defaults.</summary>
 internal sealed partial class ClusterAdminService(
     IClusterView view,
+    TopicLookup lookup,
     MetadataUpdater metadata,
     ReplicaCensus census,
     Func<NodeId, bool> hasVote,
@@ -41,6 +42,13 @@ internal sealed partial class ClusterAdminService(
         }
 
         Dictionary<NodeId, ReplicaRepairReport> reports = await census.CollectAsync(CancellationToken.None);
+
+        // A node that is cut off from the metadata leader may not know of a failover, and the proposal below checks nothing.
+        if (await lookup.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
         ClusterMetadata state = view.State;
         long needed = new RemovalPolicy(state, new ReplicationHealth(state, view.IsLive, reports), node).CountNeeded();
         if (needed > 0)

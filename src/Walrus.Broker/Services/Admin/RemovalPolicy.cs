@@ -27,9 +27,9 @@ internal sealed class RemovalPolicy(ClusterMetadata state, ReplicationHealth hea
             return false;
         }
 
-        bool leads = !segment.IsSealed && segment.Leader.Node == leaving;
+        bool mayHoldTheEnd = !segment.IsSealed && !KeepsItsLeader(segment);
         bool canMove = !_successors.All(segment.Replicas.Contains);
-        if (leads || canMove || ReplicaSet.TryCreate(segment.Replicas.Nodes.Remove(leaving)) is not { } remaining)
+        if (mayHoldTheEnd || canMove || ReplicaSet.TryCreate(segment.Replicas.Nodes.Remove(leaving)) is not { } remaining)
         {
             return true;
         }
@@ -37,4 +37,12 @@ internal sealed class RemovalPolicy(ClusterMetadata state, ReplicationHealth hea
         bool areReportsCut = remaining.Nodes.Select(health.ReportOf).Any(static report => report?.Lacking > report?.Segments.Length);
         return areReportsCut || health.CountHealthy(new SegmentId(partition, segment.Number), remaining) < remaining.AckQuorum;
     }
+
+    /// <summary>
+    /// Only its leader is known to have every acknowledged record of an unsealed segment. A failover may need any other replica.
+    /// </summary>
+    private bool KeepsItsLeader(SegmentMetadata segment) =>
+        segment.Status != SegmentStatus.Sealing
+        && segment.Leader.Node != leaving
+        && state.FindNode(segment.Leader.Node)?.CurrentIncarnation == segment.Leader;
 }

@@ -142,6 +142,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
                 bool HasVote(NodeId node) => asked.Members is { } members && GroupMembers.HasVote(members, node);
                 ClusterAdminService admin = new(
                     asked.View,
+                    new TopicLookup(asked.View, asked.CatchUpAsync, asked.Clock),
                     new MetadataUpdater(asked.View, asked.Proposer, asked.Clock),
                     new ReplicaCensus(asked.View, asked.Data.ReportAsync, asked.Clock),
                     HasVote,
