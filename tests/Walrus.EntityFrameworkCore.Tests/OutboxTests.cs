@@ -169,6 +169,7 @@ public abstract class OutboxTests(IDatabases databases)
         await app.SaveAsync("free", "passes");
 
         await shop.Cluster.TestKit.WaitForRecordsAsync("orders", static record => record.Key == "free", timeout: Wait.Timeout);
+        await Wait.UntilAsync(async () => (await app.CheckOutboxAsync()).Data["pending"] is 521L); // Published rows are deleted later.
         await Wait.UntilAsync(() => app.Observe("walrus.outbox.failed").Count > 0);
         await Wait.UntilAsync(() => app.Observe("walrus.outbox.pending") is ["521 ShopContext"]);
         app.Observe("walrus.outbox.failed").ShouldHaveSingleItem().ShouldStartWith("1 ShopContext orders ");

@@ -34,6 +34,7 @@ public sealed class DeadSpaceTests
         store.Merging = store.Merging with { WastedPercentMax = 100 };
         await using LogEngine engine = store.Open();
         (PartitionLog kept, PartitionLog expiring) = await InterleaveAsync(engine, expiringBytes: 20_000);
+        await LeaveReplayWindowAsync(store, engine);
         string oldest = kept.Index.Layout.Packed[0].Pack.BatchesPath;
         store.Files.Fail(
             new FaultPlan(InjectedFault.InputOutput, 1, Persistent: true, call => call.Kind == IoKind.PunchHole && call.Path == oldest));
@@ -79,6 +80,14 @@ public sealed class DeadSpaceTests
         Keeping = new ArchiveThresholds(StretchBytesMin: 1, BatchBytesMin: 1),
         Merging = new MergeThresholds(PacksMin: 1_000),
     };
+
+    /// <summary>Files that recovery may replay get no holes. Their number depends on the lag of archiving.</summary>
+    private static async Task LeaveReplayWindowAsync(TendedStore store, LogEngine engine)
+    {
+        PartitionLog filler = (await engine.CreateTopicAsync(new TopicName("filler")).Soon()).Partitions[0];
+        await filler.FillAsync((store.FilesMax + 2) * 10, MiB / 10);
+        await TendedStore.UntilAsync(() => filler.Index.Layout.Journaled.Length <= 1, "full files are retained");
+    }
 
     private static async Task<(PartitionLog Kept, PartitionLog Expiring)> InterleaveAsync(LogEngine engine, int expiringBytes)
     {
