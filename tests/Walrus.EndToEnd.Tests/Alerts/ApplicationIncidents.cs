@@ -50,7 +50,12 @@ internal static class ApplicationIncidents
     public static Incident MissingDeadLetterTopic { get; } = new(
         static async cluster =>
         {
-            await cluster.RunAsync("groups create-queue labels printers", "topics delete printers.dead");
+            // The broker would create a missing printers.dead again.
+            await cluster.RunAsync(
+                "topics create misprints errors.deadletterqueue.group.enable=true",
+                "groups config printers errors.deadletterqueue.topic.name=misprints",
+                "groups create-queue labels printers",
+                "topics delete misprints");
             await RejectAsync(cluster, "labels", "printers", 1);
         },
         static cluster => cluster.RunAsync("groups reset printers --to end"),
