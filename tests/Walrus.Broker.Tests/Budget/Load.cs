@@ -25,11 +25,15 @@ internal sealed record Load(string Name, Wire Wire, int Connections, Func<Func<i
     private static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(400);
 
     /// <summary>A load whose clients all send the same bytes.</summary>
-    public static Load Of(string name, Wire wire, int connections, Func<byte[]> request) => new(name, wire, connections, () =>
+    public static Load Of(string name, Wire wire, int connections, Func<byte[]> request)
     {
-        byte[] bytes = request();
-        return _ => bytes;
-    });
+        Lazy<byte[]> encoded = new(request); // Encoding takes seconds, and a load runs twice.
+        return new Load(name, wire, connections, () =>
+        {
+            byte[] bytes = encoded.Value;
+            return _ => bytes;
+        });
+    }
 
     /// <summary>Returns the number of clients that got a response. The node may disconnect the others.</summary>
     /// <exception cref="OperationCanceledException">The node has neither answered nor disconnected a client.</exception>

@@ -41,7 +41,14 @@ internal sealed class LayoutCodec(int version, bool isFlexible)
 
     private void WriteStruct(Field[] fields, JsonObject values, MemoryStream into)
     {
-        values.Select(value => value.Key).Except(fields.Select(field => field.Name)).ShouldBeEmpty("no such fields");
+        foreach ((string name, _) in values)
+        {
+            if (!Array.Exists(fields, field => field.Name == name))
+            {
+                throw new ArgumentException($"The layout has no field '{name}'.", nameof(values));
+            }
+        }
+
         List<(int Tag, byte[] Bytes)> tagged = [];
         foreach (Field field in fields.Where(field => field.IsIn(version)))
         {
