@@ -176,8 +176,15 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
             await CallAsync(kafka, ApiKey.Produce, 9, $"'acks':-1,{WireCluster.Partition($"'records':{{'records':[{records}]}}", Jobs)}");
         }
 
-        // The existing groups ask again when the node has no room for new ones.
         const int Groups = StateBudgets.GroupsInFlightMax / QueueLimits.InFlightMax;
+        string configs = $"'configs':{{'share.partition.max.record.locks':'{QueueLimits.InFlightMax}'}}";
+        for (int number = 0; number < Groups; number++)
+        {
+            // Beside other loads this may fail, but the configs then exist already.
+            await native.AskAsync($"CONFIGURE-GROUP {{'group':'workers-{number}',{configs}}}".Replace('\'', '"'));
+        }
+
+        // The existing groups ask again when the node has no room for new ones.
         int group = 0;
         await FillAsync("native_deliveries", async _ =>
         {
