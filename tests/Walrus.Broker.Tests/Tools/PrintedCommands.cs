@@ -10,7 +10,7 @@ internal static partial class PrintedCommands
     private static readonly Dictionary<string, string> Arguments = new()
     {
         ["backup"] = "NEW",
-        ["bench"] = "produce --duration 100ms --warm-up 100ms",
+        ["bench"] = "produce --rate 100 --duration 100ms --warm-up 100ms", // Only scheduled requests count after a stall.
         ["certs"] = "new NEW --node 1=localhost",
         ["certs new"] = "NEW --node 1=localhost",
         ["grants"] = "list",
