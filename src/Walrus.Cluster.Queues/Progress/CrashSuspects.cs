@@ -21,7 +21,10 @@ internal sealed class CrashSuspects
     /// <summary>A record loses no later attempt to a crash beside other records.</summary>
     private const int SharedAttemptsMax = 2;
 
-    public static readonly TimeSpan ReturnPause = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// The oldest poll gets the record. After a multiple of the client's 500 ms polls, that would always be the returning consumer's.
+    /// </summary>
+    public static readonly TimeSpan ReturnPause = TimeSpan.FromMilliseconds(1_100);
 
     private readonly Dictionary<Offset, Evidence> _evidence = [];
 
