@@ -22,6 +22,9 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default, Group
     /// <summary>The client ID of an internal request that copies offsets for a mirror.</summary>
     public const string MirrorClientId = "walrus-mirror";
 
+    /// <summary>The client ID of an internal OffsetFetch. Its response omits the metadata, which can be 4 KiB for each offset.</summary>
+    public const string OffsetsOnlyClientId = "walrus-offsets";
+
     /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>
     public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload)
     {

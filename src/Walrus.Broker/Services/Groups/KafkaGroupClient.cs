@@ -34,11 +34,12 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
         return response is { Groups: [var described] } ? (described.Error, described) : (KafkaError.NotCoordinator, null);
     });
 
-    /// <summary>Returns all committed offsets of a group.</summary>
+    /// <summary>Returns all committed offsets of a group, without their metadata.</summary>
     public ValueTask<Result<GroupPositions>> FetchOffsetsAsync(string group) => RetryAsync<GroupPositions>(group, async () =>
     {
         OffsetFetchRequest request = new([new(group, null)]);
-        OffsetFetchResponse? response = await client.SendAsync(ApiKey.OffsetFetch, version: 8, request.Write, OffsetFetchResponse.Read);
+        OffsetFetchResponse? response = await client.SendAsync(
+            ApiKey.OffsetFetch, version: 8, request.Write, OffsetFetchResponse.Read, clientId: RelayOrigin.OffsetsOnlyClientId);
         return response is { Groups: [var offsets] } ? (offsets.Error, offsets) : (KafkaError.NotCoordinator, null);
     });
 

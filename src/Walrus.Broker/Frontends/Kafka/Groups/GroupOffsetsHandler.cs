@@ -28,8 +28,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     {
         OffsetCommitRequest commit => await CommitAsync(commit, KindOf(call), _audit.IsReset(call, commit), call.StopWaiting),
         TxnOffsetCommitRequest commit => await StageAsync(commit, call),
-        OffsetFetchRequest fetch => new OffsetFetchResponse(
-            await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, fetch.RequiresStable, call.StopWaiting)))),
+        OffsetFetchRequest fetch => await FetchAsync(fetch, call),
         OffsetDeleteRequest delete => await DeleteAsync(delete, call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
@@ -126,6 +125,23 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         topic?.Find(new PartitionNumber(position.Partition)) is null ? KafkaError.UnknownTopicOrPartition
         : position.Metadata?.Length > KafkaLimits.OffsetMetadataBytesMax ? KafkaError.OffsetMetadataTooLarge
         : KafkaError.None;
+
+    private async Task<IKafkaResponse> FetchAsync(OffsetFetchRequest fetch, KafkaCall call)
+    {
+        GroupPositions[] found =
+            await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, fetch.RequiresStable, call.StopWaiting)));
+        bool isOffsetsOnly = call is { Header.ClientId: RelayOrigin.OffsetsOnlyClientId, Client.HostText: RelayOrigin.InternalHost };
+        return new OffsetFetchResponse(isOffsetsOnly ? Array.ConvertAll(found, WithoutMetadata) : found);
+    }
+
+    private static GroupPositions WithoutMetadata(GroupPositions group) => group with
+    {
+        Topics =
+        [
+            .. group.Topics.Select(static topic =>
+                topic with { Partitions = [.. topic.Partitions.Select(static position => position with { Metadata = "" })] }),
+        ],
+    };
 
     private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, bool requiresStable, CancellationToken stopWaiting)
     {

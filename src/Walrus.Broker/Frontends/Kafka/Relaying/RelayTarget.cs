@@ -30,10 +30,10 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
             return new(RelayOrigin.InternalHost);
         }
 
-        bool isCopy = RequestHeader.TryRead(frame, out RequestHeader header, out _)
-            && header.ClientId is RelayOrigin.RestoreClientId or RelayOrigin.MirrorClientId;
+        bool isInternal = RequestHeader.TryRead(frame, out RequestHeader header, out _)
+            && header.ClientId is RelayOrigin.RestoreClientId or RelayOrigin.MirrorClientId or RelayOrigin.OffsetsOnlyClientId;
         return new(
-            isCopy ? RelayOrigin.InternalHost : $"/{client.Host}",
+            isInternal ? RelayOrigin.InternalHost : $"/{client.Host}",
             Principal: client.User is { } user ? new(user, Subject: null, client.Host) : null);
     }
 
