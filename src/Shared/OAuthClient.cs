@@ -43,9 +43,12 @@ internal sealed class OAuthClient(Uri issuer, string? caFile)
     private const int ResponseBytesMax = 1024 * 1024;
 
     /// <summary>The provider may already have used up a code or a refresh token, so a late response is better than none.</summary>
-    private static readonly TimeSpan PostTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan GetTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>A broker or a refresh gives up a GET early, because it tries again later. The CLI's login has only one try.</summary>
+    public bool IsForLogin { get; init; }
 
     /// <summary>Returns why a file of CA certificates cannot be used, or null.</summary>
     public static string? CheckCaFile(string path) => ReadAuthorities(path, []);
@@ -81,7 +84,7 @@ internal sealed class OAuthClient(Uri issuer, string? caFile)
     }
 
     /// <summary>A client for requests <paramref name="withSecrets"/> follows no redirects.</summary>
-    private static HttpClient CreateHttpClient(bool withSecrets, X509Certificate2Collection authorities)
+    private HttpClient CreateHttpClient(bool withSecrets, X509Certificate2Collection authorities)
     {
         SocketsHttpHandler handler = new() { AllowAutoRedirect = !withSecrets };
         if (authorities.Count > 0)
@@ -92,7 +95,7 @@ internal sealed class OAuthClient(Uri issuer, string? caFile)
         }
 
         HttpClient http = new(handler) { MaxResponseContentBufferSize = ResponseBytesMax };
-        http.Timeout = withSecrets ? PostTimeout : GetTimeout;
+        http.Timeout = withSecrets || IsForLogin ? LongTimeout : ShortTimeout;
         http.DefaultRequestHeaders.UserAgent.ParseAdd("walrus");
         return http;
     }

@@ -13,7 +13,7 @@ internal sealed class DeviceFlow(DeviceLoginDocument settings, string? caFile, A
     private const string GrantType = "urn:ietf:params:oauth:grant-type:device_code";
     private const int IntervalSeconds = 5;
 
-    private readonly OAuthClient _provider = new(new Uri(settings.Issuer), caFile);
+    private readonly OAuthClient _provider = new(new Uri(settings.Issuer), caFile) { IsForLogin = true };
 
     /// <summary>Keycloak can require PKCE for this flow too. Other providers may reject it as a parameter of the code flow.</summary>
     private string? _verifier;
