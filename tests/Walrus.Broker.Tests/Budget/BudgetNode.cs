@@ -49,14 +49,17 @@ internal sealed class BudgetNode : IAsyncDisposable
 
     public string IdOf(string topic) => _topicIds[topic];
 
-    /// <summary>Starts the node, or kills and restarts it.</summary>
+    /// <summary>Kills and restarts the node. It rejects writes with a retriable error until it has failed over its partitions.</summary>
+    public async Task RestartAsync()
+    {
+        await Process.DisposeAsync();
+        await StartAsync();
+        using RawConnection native = await RawConnection.ConnectAsync(Process.Client);
+        await Wait.UntilAsync(async () => await native.AskAsync($"PUT {SmallProducer.Topic} x") == "OK", Wait.LongTimeout);
+    }
+
     public async Task StartAsync()
     {
-        if (Process is not null)
-        {
-            await Process.DisposeAsync();
-        }
-
         Process = await NodeProcess.StartAsync(new NodeSettings(_data.File("node"))
         {
             Flags = ["--idle-frame-timeout", "2s", "--kafka-rebalance-delay-ms", "0", .. Tokens.Publish(_data.File("keys.json"))],
@@ -110,7 +113,15 @@ internal sealed class BudgetNode : IAsyncDisposable
 
     /// <summary>Sends a native request with single quotes for JSON's double quotes, and fails on an error.</summary>
     public static async Task AskAsync(RawConnection native, string request) =>
-        (await native.AskAsync(request.Replace('\'', '"'))).ShouldNotBeNull().ShouldNotStartWith("ERR");
+        (await SendAsync(native, request)).ShouldNotStartWith("ERR");
+
+    /// <summary>Returns the response, which may be a rejection.</summary>
+    /// <exception cref="TimeoutException">The node has delayed the request beyond its own timeout.</exception>
+    public static async Task<string> SendAsync(RawConnection native, string request)
+    {
+        string response = (await native.AskAsync(request.Replace('\'', '"'))).ShouldNotBeNull();
+        return response.StartsWith("ERR outcome unknown", StringComparison.Ordinal) ? throw new TimeoutException(response) : response;
+    }
 
     /// <summary>Sends a Kafka request, and waits for its coordinator to load.</summary>
     public static async Task<JsonNode> CallAsync(KafkaLine line, ApiKey key, int version, string fields)

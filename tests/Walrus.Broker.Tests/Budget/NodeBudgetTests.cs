@@ -44,10 +44,11 @@ public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime
                 loads.Select(load => Task.Run(() => RunAsync(load with { Connections = Math.Max(1, load.Connections / 16) }))));
             return Task.WhenAll([requests, .. states.All.Select(state => Task.Run(() => FillBesideAsync(state.FillAsync, requests)))]);
         });
-        await _node.StartAsync();
+        await _node.RestartAsync();
         await StepAsync("after a restart", static () => Task.CompletedTask);
 
         _failures.ShouldBeEmpty(string.Join('\n', _failures));
+        _node.Process.Log.ShouldNotContain("Exception", Case.Sensitive);
     }
 
     /// <summary>The node may delay or disconnect a filler like any other load. It must serve it once the other loads have ended.</summary>
@@ -93,7 +94,7 @@ public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime
 
         // The last lines of a node that has crashed are complete only after its disposal.
         NodeProcess failed = _node.Process;
-        await _node.StartAsync();
+        await _node.RestartAsync();
         log = failed.Log[logStart..];
         error = log.IndexOf("Exception", StringComparison.Ordinal);
         string excerpt = log[Math.Max(0, error < 0 ? log.Length - 500 : error - 200)..];

@@ -86,13 +86,7 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
         string credential = $"{{'mechanism':'SCRAM-SHA-512','iterations':4096,'salt':'{key}','stored_key':'{key}','server_key':'{key}'}}";
         string users = Repeat(100, _ => $"{{'name':'{NewName()}','credentials':[{credential}]}}");
         using RawConnection native = await RawConnection.ConnectAsync(node.Process.Client);
-        string response = (await native.AskAsync($"ACCESS {{'users':[{users}]}}".Replace('\'', '"'))).ShouldNotBeNull();
-        if (response.StartsWith("ERR outcome unknown", StringComparison.Ordinal))
-        {
-            throw new TimeoutException(response);
-        }
-
-        response.ShouldMatch("^OK|10,?000");
+        (await SendAsync(native, $"ACCESS {{'users':[{users}]}}")).ShouldMatch("^OK|10,?000");
     }
 
     private Task CreateGrantsAsync(KafkaLine kafka)
@@ -180,8 +174,8 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
         string configs = $"'configs':{{'share.partition.max.record.locks':'{QueueLimits.InFlightMax}'}}";
         for (int number = 0; number < Groups; number++)
         {
-            // Beside other loads this may fail, but the configs then exist already.
-            await native.AskAsync($"CONFIGURE-GROUP {{'group':'workers-{number}',{configs}}}".Replace('\'', '"'));
+            // A node that is full may reject this, but has the configs already.
+            await SendAsync(native, $"CONFIGURE-GROUP {{'group':'workers-{number}',{configs}}}");
         }
 
         // The existing groups ask again when the node has no room for new ones.
